@@ -56,8 +56,6 @@ package enum StoreTrait: Sendable {
     case etcdRelease
     /// It feeds systemd's watchdog, and sends its log to the journal itself.
     case systemdServices
-    /// It needs more space than etcd for the same keys.
-    case largerDatabase
     /// It can report an older version, so a downgrade needs no other executable.
     case emulatesOlderVersions
     /// It detects damage to any of its files, and so never serves damaged data.
@@ -74,7 +72,7 @@ extension StoreKind {
                     .etcdRelease,
                 ]
             case .tern:
-                [.likeEtcd, .systemdServices, .largerDatabase, .emulatesOlderVersions, .checksums]
+                [.likeEtcd, .systemdServices, .emulatesOlderVersions, .checksums]
             case .custom: [.userProgram]
             }
         return traits.contains(trait)

@@ -50,7 +50,7 @@ package struct FaultOption: Sendable {
 
     static let force = Self(
         name: "force",
-        help: "Proceed even if the cluster would lose its quorum or exceed its quota."
+        help: "Proceed even if the cluster would lose its quorum."
     )
     static let oneWay = Self(name: "one-way", help: "Affect only the traffic from <a> to <b>.")
     static let point = Self(

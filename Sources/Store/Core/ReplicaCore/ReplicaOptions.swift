@@ -75,7 +75,7 @@ public struct ReplicaOptions: Sendable {
     public var compactionBatchRows = 1_000
     /// Ticks between the batches of a compaction; `--compaction-sleep-interval`.
     public var compactionPauseTicks: UInt64 = 0
-    /// How many bytes of rows a turn reads for a long range.
+    /// How many bytes of rows a turn reads for a long range or a compaction.
     public var sliceBytes = 1 << 20
     /// How many bytes of the v2 store a turn writes for a snapshot.
     public var dumpBytes = 1 << 20

@@ -60,6 +60,20 @@ struct BatchRows: Sendable {
 
     func find(_ key: Span<UInt8>) -> Row? { self.row(self.place(key)) }
 
+    /// Calls `body` with the rows of the run and the strays, in ascending order of their keys.
+    func forEachInOrder<Failure>(_ body: (Row) throws(Failure) -> Void) throws(Failure) {
+        var (position, run) = (self.strays.start, self.run[...])
+        while position != self.strays.end {
+            let stray = self.strayRows[Int(self.strays.handle(at: position))]
+            let before = self.lowerBound(self.bytes.span.extracting(stray.keyRange))
+            for row in run[..<before] { try body(row) }
+            run = run[before...]
+            try body(stray)
+            self.strays.advance(&position)
+        }
+        for row in run { try body(row) }
+    }
+
     /// The first place in the run that is not below `key`.
     func lowerBound(_ key: Span<UInt8>) -> Int {
         var low = 0

@@ -63,7 +63,7 @@ final class DatabasePages {
     private static let noPage = UInt64.max
     /// LMDB climbs no higher trees.
     private static let heightMax = 32
-    private static let headBytes = 16
+    static let headBytes = 16
     private static let nodeBytes = 8
 
     private let descriptor: Int32
@@ -75,7 +75,7 @@ final class DatabasePages {
     private let endPage: UInt64
     private let transaction: UInt64
     private let trees: [Tree]
-    /// Whether the pages of large revisions stay unread; `canFree` checks their heads when they matter.
+    /// Whether the pages of the value log stay unread; `canFree` checks their heads when they matter.
     private let skipsLargeRows: Bool
 
     /// The page that is being looked at.
@@ -216,6 +216,7 @@ final class DatabasePages {
     ) throws(Fault) {
         self.counts.leaves += 1
         var used = 0
+        var largeValues: [(first: UInt64, length: Int)] = []
         var before: UnsafeRawBufferPointer?
         for place in places {
             let (node, key) = try self.node(at: place, from: start, number)
@@ -238,14 +239,13 @@ final class DatabasePages {
             self.counts.rows += 1
             if flags == 1 {
                 let first = self.page.number(value, as: UInt64.self)
-                if self.skipsLargeRows, !tree.isOfNumbers, key.first == RowKey.mark(.key) {
+                if self.skipsLargeRows, !tree.isOfNumbers, key.first == RowKey.valueLogMark {
                     let count = Self.pages(for: length, self.pageBytes)
                     try self.take(first, count)
                     self.counts.largePages += count
                     continue
                 }
-                let words = try self.takeLarge(first, length, isList: tree.isOfNumbers)
-                if tree.isOfNumbers { try self.takeFree(words, number) }
+                largeValues.append((first, length))
             } else if tree.isOfNumbers {
                 let words = stride(from: value, to: value + length - 7, by: 8).map {
                     self.page.number($0, as: UInt64.self)
@@ -255,6 +255,11 @@ final class DatabasePages {
         }
         guard used == self.pageBytes - start else { throw .damaged(page: number) }
         self.last = before.map { Array($0) }
+        self.prefetch(largeValues.map(\.first))
+        for (first, length) in largeValues {
+            let words = try self.takeLarge(first, length, isList: tree.isOfNumbers)
+            if tree.isOfNumbers { try self.takeFree(words, number) }
+        }
     }
 
     /// A leaf begins behind the one before, and not below what the branches say.
@@ -410,23 +415,5 @@ final class DatabasePages {
         let count = pread(descriptor, bytes.baseAddress, bytes.count, off_t(offset))
         guard count >= 0 else { throw .unreadable(errno) }
         guard count == bytes.count else { throw .lostEnd }
-    }
-}
-
-extension UnsafeRawBufferPointer {
-    fileprivate func number<Number: FixedWidthInteger & BitwiseCopyable>(
-        _ offset: Int,
-        as type: Number.Type
-    ) -> Number {
-        Number(littleEndian: self.loadUnaligned(fromByteOffset: offset, as: type))
-    }
-}
-
-extension UnsafeMutableRawBufferPointer {
-    fileprivate func number<Number: FixedWidthInteger & BitwiseCopyable>(
-        _ offset: Int,
-        as type: Number.Type
-    ) -> Number {
-        UnsafeRawBufferPointer(self).number(offset, as: type)
     }
 }

@@ -1,26 +1,25 @@
 import CLMDB
-import MVCC
 
 extension LMDBDatabase {
-    /// Reads all revisions if opening skipped some, so that a damaged one stops the member.
+    /// Reads the value log if opening skipped it, so that a damaged block stops the member.
     ///
     /// No transaction is open during `pause`, which is called after each mebibyte.
     package func scrub(pause: () -> Void) throws(LMDBError) {
         var next: [UInt8]? = []
         while self.hasUnverifiedRows, let start = next {
-            next = try ReadTransaction(self.current.environment).verifyRevisions(from: start.span)
+            next = try ReadTransaction(self.current.environment).verifyBlocks(from: start.span)
             pause()
         }
     }
 }
 
 extension ReadTransaction {
-    /// Verifies a mebibyte of rows and the heads of their pages; returns the key to go on with.
-    fileprivate func verifyRevisions(from start: Span<UInt8>) -> [UInt8]? {
+    /// Verifies a mebibyte of blocks and the heads of their pages; returns the key to go on with.
+    fileprivate func verifyBlocks(from start: Span<UInt8>) -> [UInt8]? {
         self.withCursor { cursor -> [UInt8]? in
             let pageBytes = self.environment.room.page
             var (key, row) = (MDB_val(), MDB_val())
-            var code = RowKey.with(.key, start) {
+            var code = RowKey.with(mark: RowKey.valueLogMark, start) {
                 key = $0
                 return self.environment.format.seek(cursor, &key, &row)
             }
@@ -28,6 +27,7 @@ extension ReadTransaction {
             defer { walked.letGoOfStretch(self.environment.pages) }
             while code == 0 {
                 let value = self.environment.format.value(of: row, key: key)
+                guard key.isIn(RowKey.valueLogMark) else { return nil }
                 if walked.bytes >= WalkedPages.bytesMax { return Array(key.keyInBucket) }
                 walked.add(value)
                 guard DatabasePages.canFree(row, key: key, pageBytes: pageBytes) else {

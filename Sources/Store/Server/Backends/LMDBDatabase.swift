@@ -45,8 +45,7 @@ public final class LMDBDatabase: Sendable {
     /// Opens the database at `path`, or makes an empty one when there is none.
     ///
     /// A file of an earlier format is rewritten in the current one, as by `defragment`, if `migrates`.
-    /// With `skipsLargeRows`, the caller verifies the large revisions: their keys by `scanRevisions` before
-    /// any other read, and their values by `scrub`.
+    /// With `skipsLargeRows`, the caller verifies the value log by `scrub`.
     public static func open(
         _ path: String,
         _ options: LMDBOptions = LMDBOptions(),

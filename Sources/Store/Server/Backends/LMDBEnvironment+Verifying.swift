@@ -1,12 +1,11 @@
 import CLMDB
-import MVCC
 
 extension LMDBEnvironment {
     /// Verifies the checksum of every row, before the environment is shared.
     ///
     /// Reads verify too, but a row whose key is damaged would only seem to be absent.
     func verifyRows(_ operation: String, skipsLargeRows: Bool) throws(LMDBError) {
-        guard self.format == .checksummed else { return }
+        guard self.format != .plain else { return }
         var (transaction, cursor): (OpaquePointer?, OpaquePointer?)
         var code = mdb_txn_begin(self.handle, nil, UInt32(MDB_RDONLY), &transaction)
         guard code == 0 else { throw LMDBError(operation, code: code) }
@@ -21,7 +20,7 @@ extension LMDBEnvironment {
         while code == 0 {
             code = mdb_cursor_get(cursor, &key, &row, MDB_NEXT)
             guard code == 0 else { break }
-            if skipsLargeRows, key.isIn(RowKey.mark(.key)), row.isLarge(key: key) {
+            if skipsLargeRows, key.isIn(RowKey.valueLogMark), row.isLarge(key: key) {
                 self.hasUnverifiedRows = true
                 continue
             }

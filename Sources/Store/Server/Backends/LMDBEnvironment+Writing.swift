@@ -1,7 +1,5 @@
-import Basics
 import CLMDB
 import MVCC
-import StoreBasics
 
 extension LMDBEnvironment {
     /// Writes a batch in one transaction of its own.
@@ -9,11 +7,13 @@ extension LMDBEnvironment {
     /// - Returns: 0, or why nothing of it is there.
     func write(_ batch: borrowing Batch) -> Int32 {
         self.inTransaction { transaction in
-            for bucket in RowKey.order {
-                let rows = batch.buckets[Int(bucket.rawValue)]
-                if rows.isEmpty { continue }
-                let code = self.write(rows, bucket, transaction)
-                if code != 0 { return code }
+            do throws(LMDBCode) {
+                let cursor = try WriteCursor(transaction, in: self)
+                for bucket in RowKey.order {
+                    try self.write(batch.buckets[Int(bucket.rawValue)], bucket, cursor)
+                }
+            } catch {
+                return error.code
             }
             return 0
         }
@@ -55,40 +55,24 @@ extension LMDBEnvironment {
     }
 
     private func write(
-        _ rows: borrowing BatchRows,
+        _ rows: BatchRows,
         _ bucket: Bucket,
-        _ transaction: OpaquePointer
-    ) -> Int32 {
-        var cursor: OpaquePointer?
-        let opened = mdb_cursor_open(transaction, self.tree, &cursor)
-        guard opened == 0, let cursor else { return opened }
-        defer { mdb_cursor_close(cursor) }
-        var summaries: OpaquePointer?
-        if bucket == .key, self.format == .checksummed {
-            let code = mdb_cursor_open(transaction, self.tree, &summaries)
-            guard code == 0 else { return code }
+        _ cursor: WriteCursor
+    ) throws(LMDBCode) {
+        let (bytes, mark) = (rows.bytes, RowKey.mark(bucket))
+        let hasBlocks = self.format.hasBlocks(in: bucket)
+        var revisions = RevisionWriter(cursor)
+        try rows.forEachInOrder { row throws(LMDBCode) in
+            let key = bytes.span.extracting(row.keyRange)
+            switch (hasBlocks, row.isDeleted) {
+            case (true, true): try revisions.delete(key)
+            case (true, false): try revisions.put(key, bytes.span.extracting(row.valueRange))
+            case (false, true): try cursor.delete(key, mark: mark)
+            case (false, false):
+                try cursor.put(key, mark: mark, bytes.span.extracting(row.valueRange))
+            }
         }
-        defer { mdb_cursor_close(summaries) }
-        var writer = RowWriter(
-            cursor: cursor,
-            summaries: summaries,
-            bucket: bucket,
-            format: self.format,
-            pageBytes: self.room.page
-        )
-        var position = rows.strays.start
-        while position != rows.strays.end {
-            let row = rows.strayRows[Int(rows.strays.handle(at: position))]
-            let code = writer.write(row, rows.bytes)
-            if code != 0 { return code }
-            rows.strays.advance(&position)
-        }
-        writer.appends = bucket == .key
-        for row in rows.run {
-            let code = writer.write(row, rows.bytes)
-            if code != 0 { return code }
-        }
-        return 0
+        try revisions.finish()
     }
 
     /// How many bytes of the file hold something that a read can see.

@@ -73,19 +73,7 @@ final class ReadTransaction {
 
     /// Calls `body` with the value of a row; false when there is no such row.
     func read(_ bucket: Bucket, _ key: Span<UInt8>, _ body: (Span<UInt8>) -> Void) -> Bool {
-        self.begin()
-        defer { self.end() }
-        let value = RowKey.with(bucket, key) { key -> UnsafeBufferPointer<UInt8>? in
-            var row = MDB_val()
-            let code = mdb_get(self.transaction, self.environment.tree, &key, &row)
-            guard code == 0 || code == MDB_NOTFOUND else { Self.fail(code) }
-            if code == 0 { return self.environment.format.value(of: row, key: key) }
-            self.withCursor { self.environment.format.verifyAbsence(of: key, $0) }
-            return nil
-        }
-        guard let value else { return false }
-        body(value.span)
-        return true
+        self.read(bucket, keys: key, keyBytes: key.count, body)
     }
 
     /// Calls `body` with a walk over the rows of a bucket that are not below `start`.
@@ -97,48 +85,36 @@ final class ReadTransaction {
         self.withCursor { self.walk($0, bucket, from: start, body) }
     }
 
+    /// Scans the bucket `key` as `Backend` specifies, without the values that are in the log.
+    func scanRevisions(
+        from start: Span<UInt8>,
+        _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool
+    ) {
+        self.withCursor { cursor in
+            var walk = RowWalk(cursor, .key, from: start, isForIndex: true, in: self.environment)
+            while !walk.isAtEnd, body(walk.key.span, walk.value.span, walk.rowBytes) {
+                walk.advance()
+            }
+            walk.walked.letGoOfStretch(self.environment.pages)
+        }
+    }
+
     /// Calls `body` with the values of several rows, as `Backend` specifies.
-    ///
-    /// A cursor finds a neighbouring row without a descent from the root. Each row is found and prefetched
-    /// before `body` gets the previous one.
     func read(
         _ bucket: Bucket,
         keys: Span<UInt8>,
         keyBytes: Int,
         _ body: (Span<UInt8>) -> Void
     ) -> Bool {
-        guard !keys.isEmpty else { return true }
-        let format = self.environment.format
+        guard !keys.isEmpty else { return keyBytes > 0 }
         return self.withCursor { cursor in
-            var next = self.find(cursor, bucket, keys.extracting(0..<keyBytes))
-            for start in stride(from: keyBytes, through: keys.count, by: keyBytes) {
-                guard let (key, row) = next else { return false }
-                if start < keys.count {
-                    next = self.find(cursor, bucket, keys.extracting(start..<start + keyBytes))
+            var finder = RowFinder(cursor, bucket, in: self.environment)
+            for start in stride(from: 0, to: keys.count, by: keyBytes) {
+                guard finder.read(keys.extracting(start..<start + keyBytes), body) else {
+                    return false
                 }
-                let value = format.value(of: row, key: key)
-                body(value.span)
             }
             return true
-        }
-    }
-
-    private func find(
-        _ cursor: OpaquePointer,
-        _ bucket: Bucket,
-        _ key: Span<UInt8>
-    ) -> (key: MDB_val, row: MDB_val)? {
-        RowKey.with(bucket, key) { key in
-            var row = MDB_val()
-            // MDB_SET_KEY points `key` at the stored copy.
-            let code = mdb_cursor_get(cursor, &key, &row, MDB_SET_KEY)
-            guard code != MDB_NOTFOUND else {
-                self.environment.format.verifyAbsence(of: key, cursor)
-                return nil
-            }
-            guard code == 0 else { Self.fail(code) }
-            tern_prefetch(row)
-            return (key, row)
         }
     }
 
@@ -165,7 +141,7 @@ final class ReadTransaction {
         from start: Span<UInt8>,
         _ body: (inout RowWalk) -> Void
     ) {
-        var walk = RowWalk(cursor, bucket, from: start, in: self.environment)
+        var walk = RowWalk(cursor, bucket, from: start, isForIndex: false, in: self.environment)
         body(&walk)
         // Within the transaction: between two the map may be made anew elsewhere, and what lies at its
         // old addresses belongs to others.

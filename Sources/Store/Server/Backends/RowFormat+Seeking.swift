@@ -5,7 +5,7 @@ import CLMDB
 /// Pages have no checksums. Until a request needs a hidden row, or until the next start,
 /// defragmentation or snapshot, a damaged branch page can go unnoticed and change the hash.
 extension RowFormat {
-    private static let disorder = "the file is damaged (keys out of order)"
+    static let disorder = "the file is damaged (keys out of order)"
 
     /// Moves a cursor to the first row at or after `key`, and returns LMDB's code.
     func seek(_ cursor: OpaquePointer, _ key: inout MDB_val, _ row: inout MDB_val) -> Int32 {

@@ -5,8 +5,9 @@ import MVCC
 //
 //     0              "format" → the name of a `RowFormat`
 //     1 … 9   key    the rows of the buckets `meta` … `authRoles`, by the bucket's number
-//     'h'     key    the `RowSummary` of a large row of the bucket `key`
-//     'k'     key    the rows of the bucket `key`
+//     'h'     key    in format 2 only: optional copies of parts of revisions, which are ignored
+//     'j' address    a `ValueBlock`
+//     'k'     key    the rows of the bucket `key`; in format 3, a `RevisionBlock`
 //
 // One tree instead of one per bucket: a read needs no look at a table of trees, and a commit
 // writes one path more instead of two for each bucket it changes. `key` stands behind all others,
@@ -18,7 +19,7 @@ enum RowKey {
     static let countMax = 510
     /// Stands before the row that says what the file is.
     static let formatMark: UInt8 = 0
-    static let summaryMark = UInt8(ascii: "h")
+    static let valueLogMark = UInt8(ascii: "j")
 
     static func mark(_ bucket: Bucket) -> UInt8 {
         bucket == .key ? UInt8(ascii: "k") : bucket.rawValue

@@ -14,18 +14,32 @@ struct RowWalk: ~Copyable {
     private(set) var key = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
     private(set) var value = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
     private(set) var isAtEnd = false
-    private(set) var walked = WalkedPages()
+    /// The length of the whole row, of which `value` may be a part.
+    private(set) var rowBytes = 0
+    private var log: ValueLogReader
+    private let hasBlocks: Bool
+    /// The verified block of the row, and the row's index in it.
+    private var block: RevisionBlock?
+    private var index = 0
+    /// Whether the values of large revisions are left out.
+    private let isForIndex: Bool
+
+    var walked: WalkedPages { self.log.walked }
 
     init(
         _ cursor: OpaquePointer,
         _ bucket: Bucket,
         from start: Span<UInt8>,
+        isForIndex: Bool,
         in environment: LMDBEnvironment
     ) {
         let (format, pageBytes) = (environment.format, environment.room.page)
         self.format = format
         self.pageBytes = pageBytes <= getpagesize() ? pageBytes : nil
         self.cursor = cursor
+        self.log = ValueLogReader(beside: cursor)
+        self.hasBlocks = format.hasBlocks(in: bucket)
+        self.isForIndex = isForIndex
         self.mark = RowKey.mark(bucket)
         var value = MDB_val()
         var found = MDB_val()
@@ -34,16 +48,24 @@ struct RowWalk: ~Copyable {
             found = key
             return code
         }
-        self.take(code, found, value)
+        self.take(code, found, value, from: start)
     }
 
     mutating func advance() {
+        if let block = self.block, self.index + 1 < block.count {
+            return self.take(row: self.index + 1, of: block)
+        }
         var key = MDB_val()
         var value = MDB_val()
         self.take(mdb_cursor_get(self.cursor, &key, &value, MDB_NEXT), key, value)
     }
 
-    private mutating func take(_ code: Int32, _ key: MDB_val, _ value: MDB_val) {
+    private mutating func take(
+        _ code: Int32,
+        _ key: MDB_val,
+        _ value: MDB_val,
+        from start: Span<UInt8>? = nil
+    ) {
         guard code == 0 || code == MDB_NOTFOUND else { ReadTransaction.fail(code) }
         if code == 0 { self.checkLeaf(of: key) }
         guard code == 0, key.isIn(self.mark) else {
@@ -51,9 +73,26 @@ struct RowWalk: ~Copyable {
             self.isAtEnd = true
             return
         }
-        self.key = key.keyInBucket
-        self.value = self.format.value(of: value, key: key)
-        self.walked.add(self.value)
+        let record = self.format.value(of: value, key: key)
+        self.log.walked.add(record)
+        guard self.hasBlocks else {
+            (self.key, self.value, self.rowBytes) = (key.keyInBucket, record, record.count)
+            return
+        }
+        let block = RevisionBlock(record)
+        self.block = block
+        let index = if let start { block.lowerBound(start) } else { 0 }
+        self.take(row: index, of: block)
+    }
+
+    private mutating func take(row index: Int, of block: RevisionBlock) {
+        let row = block[index]
+        self.index = index
+        (self.key, self.value, self.rowBytes) = (row.key, row.record, row.record.count)
+        guard let pointer = ValuePointer(row.record) else { return }
+        self.rowBytes = pointer.rowBytes
+        let restSuffices = self.isForIndex && !pointer.rest.isEmpty
+        self.value = restSuffices ? pointer.rest : self.log.row(at: pointer)
     }
 
     private mutating func checkLeaf(of key: MDB_val) {

@@ -153,18 +153,15 @@ import Verdicts
         #expect(result.status == 64 && result.errors.contains(words), "\(result.errors)")
     }
 
-    @Test func `an upgrade that may exceed the quota is refused before the member stops`()
-        async throws
-    {
+    @Test func `data that nearly fills the quota of etcd fits in ternd`() async throws {
         try await Shell.use { shell in
             try shell.write(
                 "apiVersion: tern/v1\nkind: Cluster\nname: c\nmembers: 1\n"
                     + "store: {flags: {quota-backend-bytes: 2000000}}",
                 to: "c.yaml"
             )
-            try await shell.succeed("up", "c.yaml", "--store", "etcd", "--data", "1300KB")
-            let result = try await shell.tern("upgrade", "n1", "--store", "tern")
-            #expect(result.status == 64 && result.errors.contains("quota"), "\(result.errors)")
+            try await shell.succeed("up", "c.yaml", "--store", "etcd", "--data", "1600KB")
+            try await shell.succeed("upgrade", "n1", "--store", "tern")
             try await shell.succeed("exec", "--", BuiltTool.path("ternctl"), "put", "a", "b")
         }
     }

@@ -443,7 +443,7 @@ struct WatchTests {
         }
         for isBlocked in [false, true, false] {
             keyspace.blockStream(1, isBlocked)
-            _ = keyspace.watchStep(rowsMax: 5)
+            _ = keyspace.watchStep(bytesMax: 50)
         }
         #expect(keyspace.watcherCounts.behind == 1)
     }
@@ -453,8 +453,16 @@ struct WatchTests {
         for _ in 0..<100 { try Self.put(keyspace, "k") }
         keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8), startRevision: 2))
         keyspace.watch(2, WatchCreateRequest(key: Array("k".utf8), startRevision: 100))
-        for _ in 0..<2 { _ = keyspace.watchStep(rowsMax: 5) }
+        for _ in 0..<20 { _ = keyspace.watchStep(rowsMax: 2) }
         #expect(keyspace.watcherCounts.behind == 1)
+    }
+
+    @Test func `a batch with few events spans several steps`() throws {
+        let keyspace = Keyspace(MemoryBackend())
+        for number in 0..<100 { try Self.put(keyspace, number % 10 == 0 ? "k" : "other") }
+        keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8), startRevision: 2))
+        while keyspace.watchStep(rowsMax: 10) {}
+        #expect(Self.taken(keyspace).map(\.events.count).filter { $0 > 0 } == [10])
     }
 
     @Test func `watchers that resume from different revisions share their reads`() throws {

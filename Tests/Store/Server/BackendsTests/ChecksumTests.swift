@@ -37,7 +37,7 @@ import Testing
         #expect(rows.contains { $0.suffix(4) == Array("high".utf8)[...] })
         #expect(try Files.read(path) == Files.read(Self.sample))
         for _ in 0..<2 { #expect(try Self.content(of: .open(path)) == rows) }
-        #expect(try Files.read(path).firstRange(of: Array("tern rows 2".utf8)) != nil)
+        #expect(try Files.read(path).firstRange(of: Array("tern rows 3".utf8)) != nil)
         #expect(try Files.list(directory.path) == ["db", "db-lock"])
     }
 

@@ -13,35 +13,49 @@ import Testing
         case read, readMany, scan, index, delete, defragment, snapshot, watch, range
     }
 
-    /// The offsets are those of the bucket's mark and of the revision; nil damages the page's count of rows.
+    /// Each block has eight rows, so the blocks' keys are the revisions 9, 17, 25 and so on.
+    ///
+    /// The offsets are those of the bucket's mark and of the revision; nil damages the page's count of blocks.
     @Test(
         arguments: [
-            (2, 0, .defragment), (7, 0, .scan), (7, 0, .index), (5, 0, .read), (5, 7, .read),
-            (5, nil, .defragment), (5, nil, .scan),
+            (9, 0, .defragment), (25, 0, .scan), (25, 0, .index), (17, 0, .read), (17, 0, .delete),
+            (17, 8, .read), (17, nil, .defragment), (17, nil, .scan),
         ] as [(Int64, Int?, Use)]
     )
     func `a damaged leaf stops the member`(revision: Int64, offset: Int?, use: Use) async throws {
-        let bytes = try self.file(lastRevision: 9)
+        let bytes = try self.file(lastRevision: 41)
         let key = try #require(
             bytes.firstRange(of: [UInt8(ascii: "k")] + RevisionKey.encode(Revision(revision)))
         ).lowerBound
         let place = offset.map { key + $0 } ?? key / 4_096 * 4_096 + 12
         let byte = offset == nil ? bytes[place] - 2 : bytes[place] ^ 1
-        try await self.expectStop(bytes, place, byte, use, RevisionKey.encode(Revision(5)))
+        try await self.expectStop(bytes, place, byte, use, RevisionKey.encode(Revision(17)))
+    }
+
+    /// The offsets are those of the block's count of rows, of the first row's end, its key and its value.
+    @Test(arguments: [0, 2, 27, 100], [Use.read, .scan, .delete])
+    func `a damaged block stops the member`(offset: Int, use: Use) async throws {
+        let bytes = try self.file(lastRevision: 41)
+        let key = RevisionKey.encode(Revision(10))
+        let place = try #require(bytes.firstRange(of: key)).lowerBound / 4_096 * 4_096 + 16 + offset
+        try await self.expectStop(bytes, place, bytes[place] ^ 1, use, key)
     }
 
     @Test(arguments: [Use.read, .readMany, .delete, .snapshot])
     func `a damaged branch stops the member`(use: Use) async throws {
-        let bytes = try self.file(lastRevision: 1_000)
+        let bytes = try self.file(lastRevision: 4_000)
         let page = try self.branch(of: bytes)
-        // The separator of the third leaf grows, so a search for that leaf's first key ends in the second.
+        // The separator of the third leaf grows, so a search for that leaf's second key ends in the second leaf.
         let key = page + Int(bytes[page + 20]) + Int(bytes[page + 21]) << 8 + 9
-        try await self.expectStop(bytes, key + 16, 1, use, Array(bytes[key...key + 16]))
+        let separator = Array(bytes[key...key + 16])
+        let first = RevisionKey.decode(separator.span).revision.main
+        let second = RevisionKey.encode(Revision(first + 8))
+        try await self.expectStop(bytes, key + 7, UInt8(truncatingIfNeeded: first + 9), use, second)
     }
 
     @Test(arguments: [Use.watch, .range])
     func `a branch that has lost a child stops the member`(use: Use) async throws {
-        let bytes = try self.file(lastRevision: 1_000)
+        let bytes = try self.file(lastRevision: 4_000)
         let count = try self.branch(of: bytes) + 12
         try await self.expectStop(bytes, count, bytes[count] - 2, use, [])
     }
@@ -52,7 +66,7 @@ import Testing
 
     private func file(lastRevision: Int64) throws -> [UInt8] {
         var store = try LMDBStore()
-        for revision in 2...lastRevision { store.put(revision: revision, bytes: 10) }
+        for revision in 2...lastRevision { store.put(revision: revision, bytes: 450) }
         store.seal()
         try store.commit()
         return try withExtendedLifetime(store) { try Files.read(store.path) }

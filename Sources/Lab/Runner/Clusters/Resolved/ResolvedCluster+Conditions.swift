@@ -71,9 +71,6 @@ extension ResolvedCluster {
         self.members.contains { ServerFlag("", $0.setting("unsafe-no-fsync") ?? "").isOn }
     }
 
-    /// An upper estimate of the size that a database of etcd has in `ternd`.
-    package static func sizeInTernd(ofEtcds bytes: Int) -> Int { bytes + bytes / 2 }
-
     /// The time that waits for a member allow beyond those of an empty cluster with default timeouts.
     package var extraTime: Duration {
         let rate = min(5_000_000, self.zonePairs.compactMap(\.path.bytesPerSecond).min() ?? .max)

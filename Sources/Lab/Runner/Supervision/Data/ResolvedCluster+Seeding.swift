@@ -44,14 +44,6 @@ extension ResolvedCluster {
                 "note: the cluster runs with authentication, as users or \(InitialData.passwordVariable) demands"
             )
         }
-        if self.hasPrivateData, self.stores.contains(where: { $0.kind.has(.largerDatabase) }),
-            case let estimate = Self.sizeInTernd(ofEtcds: data.bytes), estimate >= self.quota
-        {
-            progress(
-                "warning: the snapshot's \(Quantity.text(ofBytes: data.bytes)) may take \(Quantity.text(ofBytes: estimate)) in ternd,"
-                    + " and exceeding the quota of \(Quantity.text(ofBytes: self.quota)) stops all writes; raise quota-backend-bytes"
-            )
-        }
         do { try await self.load(data, progress: progress) } catch {
             await Task {
                 for directory in self.members.flatMap(self.storeDirectories(of:)) {

@@ -71,26 +71,6 @@ extension ClusterAdmin {
         }
     }
 
-    /// Throws if a member's data may exceed its quota after a move from etcd to `ternd`.
-    ///
-    /// The size is an estimate, because only the conversion of a stopped member gives the exact one.
-    func checkQuota(of members: [ResolvedMember], on store: MemberStore) async throws {
-        let cluster = await self.roster.cluster
-        for member in members where store.kind == .tern && cluster.store(of: member).kind == .etcd {
-            let status = try? await self.clients.status(of: member)
-            let used = status.map { Int($0.dbSizeInUse) } ?? self.databaseBytes
-            let estimate = ResolvedCluster.sizeInTernd(ofEtcds: used)
-            guard estimate >= member.quota else { continue }
-            throw ControlError(
-                "cannot upgrade \(member.name): its \(Quantity.text(ofBytes: used)) in etcd may take"
-                    + " \(Quantity.text(ofBytes: estimate)) in ternd, and exceeding the quota of"
-                    + " \(Quantity.text(ofBytes: member.quota)) would stop the writes of all members;"
-                    + " raise quota-backend-bytes, compact the history, or use --force, which skips the check of the quorum too",
-                exitCode: 64
-            )
-        }
-    }
-
     /// A store's complaint about a member's flags, from the machine that has the binary.
     private func objection(of store: MemberStore, to member: ResolvedMember) async throws -> String?
     {

@@ -169,7 +169,6 @@ extension OperationDriver {
             guard let store = self.store else { return }
             let members = names.compactMap { cluster[$0] }
             try await self.admin.checkUpgrade(of: members, to: store)
-            if !self.isForced { try await self.admin.checkQuota(of: members, on: store) }
         default: break
         }
     }

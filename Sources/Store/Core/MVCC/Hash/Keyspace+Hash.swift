@@ -130,8 +130,8 @@ extension Keyspace {
 
     /// Whether a row is what a read of its key at revision `main` sees.
     private func isKept(_ row: Span<UInt8>, _ revision: Revision, _ main: Int64) -> Bool {
-        let key = Self.name(ofRow: row)
-        guard let handle = self.index.keys.find(key.span) else { return false }
+        let key = row.extracting(Self.name(inRow: row))
+        guard let handle = self.index.keys.find(key) else { return false }
         return self.index.state(handle, at: main)?.modified == revision
     }
 

@@ -85,7 +85,8 @@ extension Keyspace {
             }
             seen += 1
             bytes += value.count
-            let survives = self.survives(Self.name(ofRow: value), revision, progress.revision)
+            let name = value.extracting(Self.name(inRow: value))
+            let survives = self.survives(name, revision, progress.revision)
             if !survives { doomed.append(key.copied) }
             if let begun = hash, survives || revision.main > begun.compactRevision {
                 hash?.hash = CRC32C.update(CRC32C.update(begun.hash, key), value)
@@ -94,6 +95,7 @@ extension Keyspace {
         }
         for key in doomed { self.store.delete(.key, key.span) }
         self.counts.compactedRows &+= doomed.count
+        if !doomed.isEmpty { self.counts.compactionBytes &+= bytes }
         if let next {
             self.compaction = CompactionProgress(
                 revision: progress.revision,
@@ -108,8 +110,8 @@ extension Keyspace {
     }
 
     /// Whether a row stays when everything before revision `main` is forgotten.
-    private func survives(_ key: [UInt8], _ revision: Revision, _ main: Int64) -> Bool {
-        guard let handle = self.index.keys.find(key.span) else { return false }
+    private func survives(_ key: Span<UInt8>, _ revision: Revision, _ main: Int64) -> Bool {
+        guard let handle = self.index.keys.find(key) else { return false }
         guard let oldest = self.index.compact(handle, at: main) else { return false }
         return oldest <= revision
     }

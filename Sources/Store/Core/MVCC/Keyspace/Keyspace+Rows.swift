@@ -3,18 +3,18 @@ import EtcdAPI
 
 /// What is needed of rows without decoding them whole.
 extension Keyspace {
-    /// The key that a row is about.
-    static func name(ofRow row: Span<UInt8>) -> [UInt8] {
+    /// The position of the key that a row is about.
+    static func name(inRow row: Span<UInt8>) -> Range<Int> {
         var cursor = WireCursor(row)
         do throws(WireError) {
             while let tag = try cursor.nextTag(row) {
-                if tag.number == 1 { return try cursor.bytes(row, tag) }
+                if tag.number == 1 { return try cursor.lengthDelimited(row, tag) }
                 try cursor.skip(row, tag)
             }
         } catch {
             preconditionFailure("invalid KeyValue in bucket `key`: \(error)")
         }
-        return []
+        return 0..<0
     }
 
     /// The revision that created the key of a row; 0 for the row of a deletion.

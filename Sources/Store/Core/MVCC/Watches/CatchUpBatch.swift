@@ -1,7 +1,7 @@
 /// The events that are being read from the store for watchers that are behind.
 ///
-/// A batch ends between two revisions, since a watcher gets a revision whole. It usually takes one step;
-/// a large revision takes many, and is held once for all watchers of the batch.
+/// A batch ends between two revisions, since a watcher gets a revision whole. A large revision takes many
+/// steps, and is held once for all watchers of the batch.
 struct CatchUpBatch: Sendable {
     /// What decides which bytes a watcher gets for a revision.
     struct Selection: Hashable, Sendable {
@@ -25,11 +25,16 @@ struct CatchUpBatch: Sendable {
         }
     }
 
+    /// A batch with few events goes on for this many steps, because indexing its watchers costs as much as a step.
+    static let stepsMax = 16
+
+    var steps = 0
+    var eventBytes = 0
     /// The next row to read.
     var cursor: Revision
     /// The revision that must be read to its end before the batch is complete.
     var openRevision: Int64
-    /// Whether an earlier step stopped inside that revision.
+    /// Whether the batch is full, and only goes on to the end of that revision.
     var isResumed = false
     private(set) var slots: [UInt32] = []
     var groups: [Group] = []

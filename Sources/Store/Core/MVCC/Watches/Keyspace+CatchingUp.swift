@@ -20,7 +20,7 @@ extension Keyspace {
     public func watchStep(
         rowsMax: Int = 4096,
         bytesMax: Int = 256 << 10,
-        watchersMax: Int = 1024
+        watchersMax: Int = 4096
     ) -> Bool {
         precondition(
             rowsMax > 0 && bytesMax > 0 && watchersMax > 0,
@@ -38,8 +38,11 @@ extension Keyspace {
         }
         let (rows, unread) = self.readRows(for: batch, rowsMax: rowsMax, bytesMax: bytesMax)
         let next = self.collect(rows, into: &batch, bytesMax: bytesMax) ?? unread
-        if let next, next.main <= batch.openRevision {
-            (batch.cursor, batch.isResumed) = (next, true)
+        batch.steps += 1
+        let hasRoom =
+            !batch.isResumed && batch.eventBytes < bytesMax && batch.steps < CatchUpBatch.stepsMax
+        if let next, hasRoom || next.main <= batch.openRevision {
+            (batch.cursor, batch.isResumed) = (next, !hasRoom)
             self.watches.batch = batch
         } else {
             self.finish(batch, next: next?.main ?? self.currentRevision + 1)
@@ -108,9 +111,9 @@ extension Keyspace {
                 unread = revision
                 return false
             }
-            let name = Self.name(ofRow: value)
+            let name = value.extracting(Self.name(inRow: value))
             var groups: [UInt32] = []
-            batch.index.forEach(name.span) {
+            batch.index.forEach(name) {
                 guard batch.groups[Int($0)].wants(revision.main, isDeletion: isDeletion) else {
                     return
                 }
@@ -126,7 +129,7 @@ extension Keyspace {
                     revision: revision,
                     isDeletion: isDeletion,
                     bytes: value.copied,
-                    handle: needsHandle ? self.index.keys.find(name.span) : nil,
+                    handle: needsHandle ? self.index.keys.find(name) : nil,
                     groups: groups
                 )
             )
@@ -143,6 +146,7 @@ extension Keyspace {
         bytesMax: Int
     ) -> Revision? {
         var bytes = 0
+        defer { batch.eventBytes += bytes }
         for row in rows {
             guard bytes < bytesMax else { return row.revision }
             var event = EncodedEvent()

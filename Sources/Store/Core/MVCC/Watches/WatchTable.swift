@@ -41,7 +41,7 @@ struct WatchTable: Sendable {
     private(set) var parkedCount = 0
     /// Where in `behind` the next step begins.
     var turn = 0
-    /// The batch of a revision that takes more than one step.
+    /// A batch that takes more than one step.
     var batch: CatchUpBatch?
     /// Whether the current batch belongs to the sweep, which every second one does.
     private var isSweeping = true

@@ -30,8 +30,8 @@ struct Commits {
     /// Whether rows changed since the last batch was closed, and about how many did.
     var isDirty = false
     var changes = 0
-    /// What was applied since then, in bytes of entries.
-    private(set) var bytes = 0
+    /// The bytes of the entries that were applied since then, and of the rows that were compacted.
+    var bytes = 0
     /// The same for the batch on its way.
     private var bytesOnItsWay = 0
     /// Whether the next commit is not to wait until it is due.
@@ -76,8 +76,12 @@ struct Commits {
 
     func isDue(at now: UInt64, _ options: borrowing ReplicaOptions) -> Bool {
         guard self.isDirty, !self.isOnItsWay else { return false }
-        if self.isWanted || now - self.tick >= options.commitTicks { return true }
-        return self.changes >= options.commitChanges || self.bytes >= options.commitBytes
+        return self.isWanted || now - self.tick >= options.commitTicks || self.isFull(options)
+    }
+
+    /// Whether the open batch is large enough for a commit.
+    func isFull(_ options: borrowing ReplicaOptions) -> Bool {
+        self.changes >= options.commitChanges || self.bytes >= options.commitBytes
     }
 
     /// Closes the open batch, and returns its number.

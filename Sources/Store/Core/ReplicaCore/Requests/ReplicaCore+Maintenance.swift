@@ -24,15 +24,17 @@ extension ReplicaCore {
                 !self.chores.ranges.areTouched(byCompactionAt: revision),
                 !self.keyspace.compactionWaitsForWatchers
             else { return }
-            // What is deleted stays in memory until it is committed.
-            let isBehind =
-                self.commits.isOnItsWay && self.commits.changes >= self.options.commitChanges
-            guard !isBehind else { return }
+            // Deletions wait in memory. Their commit copies the neighbouring rows to new pages, and
+            // the old ones are only reused later, so a large commit would make the file grow.
+            guard !self.commits.isOnItsWay || !self.commits.isFull(self.options) else { return }
             self.commits.isDirty = true
             let batchRest = self.options.compactionBatchRows - self.chores.compactionRows
             let rows = min(self.options.sliceRows, batchRest)
             self.commits.changes += (rows + 1) / 2
-            guard self.keyspace.compactStep(limit: rows, bytesMax: Self.hashBytes) else {
+            let before = self.keyspace.counts.compactionBytes
+            let isDone = self.keyspace.compactStep(limit: rows, bytesMax: self.options.sliceBytes)
+            self.commits.bytes += self.keyspace.counts.compactionBytes &- before
+            guard isDone else {
                 self.chores.compactionRows += rows
                 if rows == batchRest {
                     self.chores.compactionRows = 0

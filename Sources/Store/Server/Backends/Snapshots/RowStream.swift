@@ -45,7 +45,7 @@ package final class RowStream: Sendable {
             state.checksum = checksum
             guard state.buckets.isEmpty else { return bytes }
             self.snapshot.end()
-            Self.append(head: Self.endMark | UInt64(checksum) << 32, to: &bytes)
+            bytes.append(number: Self.endMark | UInt64(checksum) << 32)
             return bytes
         }
     }
@@ -73,7 +73,7 @@ package final class RowStream: Sendable {
             }
             let lengths = UInt64(key.count) << 16 | UInt64(value.count) << 32
             let head = UInt64(bucket.rawValue) | lengths
-            Self.append(head: head | UInt64(Self.parity(of: head)) << 8, to: &bytes)
+            bytes.append(number: head | UInt64(Self.parity(of: head)) << 8)
             bytes.append(copying: key)
             bytes.append(copying: value)
             return true
@@ -83,8 +83,4 @@ package final class RowStream: Sendable {
 
     /// Zero for an intact head of a row; without this check, a damaged length would buffer gigabytes.
     static func parity(of head: UInt64) -> UInt8 { withUnsafeBytes(of: head) { $0.reduce(0, ^) } }
-
-    private static func append(head: UInt64, to bytes: inout [UInt8]) {
-        withUnsafeBytes(of: head.littleEndian) { bytes.append(contentsOf: $0) }
-    }
 }

@@ -1,7 +1,7 @@
 extension Logger {
     /// Warns if a converted or received backend takes nine tenths of the quota or more.
     ///
-    /// The same data takes more space than in etcd, and one member's NOSPACE alarm stops all writes.
+    /// One member's NOSPACE alarm stops all writes.
     func warnIfNearQuota(_ configuration: ServerConfiguration, before: Int, after: Int) {
         let quota = Int(configuration.quotaBytes)
         guard quota > 0, after >= quota - quota / 10 else { return }

@@ -37,7 +37,7 @@ import Testing
 
         try await run("mount", "-o", "remount,size=100m", "d")
         try stage.start("roomy", command)
-        try await stage.hear("roomy", "migrated the backend to format 2")
+        try await stage.hear("roomy", "migrated the backend to format 3")
         try await stage.hear("roomy", Stage.ready)
         #expect(try await stage.etcdctl(endpoint, "get", "k") == "k\nnew\n")
         #expect(try await stage.etcdctl(endpoint, "get", "tide") == "tide\nhigh\n")

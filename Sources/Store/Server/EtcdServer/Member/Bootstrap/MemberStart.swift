@@ -71,23 +71,23 @@ struct MemberStart {
 
     /// Without room for a second copy, the member runs on the earlier format.
     private func migrateFormat(_ database: LMDBDatabase) throws {
-        // The checksums add to the size, and the WAL needs room meanwhile.
+        // The copy of a file without checksums is larger, and the WAL needs room meanwhile.
         let needed = database.sizeInUse + database.sizeInUse / 8 + FreeSpace.leastBytes
         let free = try self.freeBytes()
         if free >= needed {
             self.logger.info(
-                "migrating the backend to format 2",
+                "migrating the backend to format 3",
                 .number("bytes-in-use", database.sizeInUse)
             )
             do throws(LMDBError) {
                 try database.defragment()
-                return self.logger.info("migrated the backend to format 2")
+                return self.logger.info("migrated the backend to format 3")
             } catch {
                 guard error.kind == .noSpace else { throw error }
             }
         }
         self.logger.warn(
-            "not enough disk space to migrate the backend to format 2; it has no checksums "
+            "not enough disk space to migrate the backend to format 3; it keeps its format "
                 + "until a restart or a defragmentation finds room",
             .number("bytes-needed", needed),
             .number("bytes-free", free)
