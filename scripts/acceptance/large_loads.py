@@ -1,4 +1,4 @@
-"""The loads of `scripts/bench-store` that take much space or time: recovery of a large database, and key churn."""
+"""The loads of `scripts/bench-store` that take much space or time: recovery, maintenance and key churn."""
 import argparse
 import concurrent.futures
 import json
@@ -8,6 +8,7 @@ import statistics
 import sys
 import time
 import urllib.request
+from collections.abc import Callable
 from typing import Any
 
 from cluster import AcceptanceError, Cluster, Member, free_ports
@@ -23,7 +24,7 @@ CATCH_UP_SECONDS_MAX = 900
 
 
 def call(member: Member, path: str, **request: object) -> Any:
-    with urllib.request.urlopen(f"{member.client}/v3/{path}", json.dumps(request).encode(), timeout=60) as response:
+    with urllib.request.urlopen(f"{member.client}/v3/{path}", json.dumps(request).encode(), timeout=300) as response:
         return json.load(response)
 
 
@@ -71,8 +72,25 @@ def serves(member: Member, revision: int) -> bool:
         return False
 
 
+def time_beside_puts(figures: Figures, member: Member, name: str, work: Callable[[], object]) -> None:
+    """Times some work, and the slowest put of a client that puts every 10 ms meanwhile."""
+    began, slowest = time.monotonic(), 0.0
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        working = pool.submit(lambda: (work(), time.monotonic())[1])
+        while not working.done():
+            sent = time.monotonic()
+            try:
+                call(member, "kv/put", key="AA==")
+            except OSError as error:
+                print(f"a put failed during the {name}: {error}", file=sys.stderr)
+            slowest = max(slowest, time.monotonic() - sent)
+            time.sleep(0.01)
+    figures.add(name, working.result() - began, "less", "s")
+    figures.add(f"slowest put during the {name}", slowest * 1000, "less", "ms")
+
+
 def catch_up(figures: Figures, cluster: Cluster) -> None:
-    """Adds a learner, and times it until it serves the leader's revision, while one client puts every 10 ms."""
+    """Adds a learner, and times it until it serves the leader's revision."""
     leader = cluster.members[0]
     learner = Member("learner", leader.directory, *free_ports(2))
     call(leader, "cluster/member/add", peerURLs=[learner.peer], isLearner=True)
@@ -81,35 +99,25 @@ def catch_up(figures: Figures, cluster: Cluster) -> None:
     began = time.monotonic()
     cluster.start_member(learner, "existing", f"{cluster.initial},learner={learner.peer}")
 
-    def wait() -> float:
+    def wait() -> None:
         while not serves(learner, revision):
             if not learner.running or time.monotonic() - began > CATCH_UP_SECONDS_MAX:
                 raise AcceptanceError(f"the learner did not catch up; the end of its log:\n{learner.tail()}")
             time.sleep(0.05)
-        return time.monotonic() - began
 
-    slowest = 0.0
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        waiting = pool.submit(wait)
-        while not waiting.done():
-            sent = time.monotonic()
-            try:
-                call(leader, "kv/put", key="AA==")
-            except OSError as error:
-                print(f"{cluster.binary}: a put failed during the catch-up: {error}", file=sys.stderr)
-            slowest = max(slowest, time.monotonic() - sent)
-            time.sleep(0.01)
-    figures.add("catch-up of a new member", waiting.result(), "less", "s")
-    figures.add("slowest put during the catch-up", slowest * 1000, "less", "ms")
+    time_beside_puts(figures, leader, "catch-up of a new member", wait)
+
+
+def large_flags(options: argparse.Namespace) -> list[str]:
+    return [f"--quota-backend-bytes={(1 << 30) + 2 * VALUE_BYTES * options.keys}",
+            f"--snapshot-count={SNAPSHOT_COUNT}", *options.flag]
 
 
 # The catch-up depends on whether the sender's backend is in the page cache. If it is, the
 # receiver's writing thread is the limit, and half of its time goes to new pages of that cache.
 def recovery(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
     """Loads one member, restarts it in four ways, and adds a second one."""
-    flags = [f"--quota-backend-bytes={(1 << 30) + 2 * VALUE_BYTES * options.keys}",
-             f"--snapshot-count={SNAPSHOT_COUNT}", *options.flag]
-    with Cluster(store, directory, flags=flags) as cluster:
+    with Cluster(store, directory, flags=large_flags(options)) as cluster:
         (member,) = cluster.start().members
         fill(cluster, 0, options.keys, VALUE_BYTES, BATCH)
         figures.add("heap after the load", memory(cluster)[0], "less", "MiB")
@@ -129,17 +137,39 @@ def recovery(figures: Figures, store: str, directory: str, options: argparse.Nam
         figures.add("load average of the machine", os.getloadavg()[0], "less", "")
 
 
+def maintenance(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
+    """Loads one member and overwrites half of its keys. Then it compacts and defragments."""
+    with Cluster(store, directory, flags=large_flags(options)) as cluster:
+        (member,) = cluster.start().members
+        fill(cluster, 0, options.keys, VALUE_BYTES, BATCH)
+        fill(cluster, 0, options.keys // 2, VALUE_BYTES, BATCH)
+        # The load's own writes are not to be charged to the compaction.
+        os.sync()
+        revision = call(member, "kv/put", key="AA==")["header"]["revision"]
+        time_beside_puts(figures, member, "compaction",
+                         lambda: call(member, "kv/compaction", revision=revision, physical=True))
+        time_beside_puts(figures, member, "defragmentation", lambda: call(member, "maintenance/defragment"))
+        figures.add("backend after the defragmentation", backend_mebibytes(member), "less", "MiB")
+
+
+def backend_mebibytes(member: Member) -> float:
+    return int(call(member, "maintenance/status")["dbSize"]) / (1 << 20)
+
+
 def churn(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
-    """The mean heap of three members in each sixth of a run that creates and deletes 400 keys a second."""
+    """The mean heap and the largest backend of three members in each sixth of a run that creates and deletes 400 keys a second."""
     flags = ["--auto-compaction-retention=30s", *options.flag]
     with concurrent.futures.ThreadPoolExecutor() as pool, Cluster(store, directory, size=3, flags=flags) as cluster:
         load = pool.submit(run_load, cluster.start(), "churn", [cluster.endpoints], 3, options.seconds)
         for sixth in range(1, 7):
-            samples = []
+            samples, backend = [], 0.0
             for _ in range(100):
                 if concurrent.futures.wait([load], options.seconds / 600).done:
                     load.result()
                 samples.append(memory(cluster)[0] / 3)
+                backend = max(backend, *map(backend_mebibytes, cluster.members))
             figures.add(f"heap under churn, part {sixth} of 6", statistics.mean(samples), "less", "MiB")
-            print(f"{store}: part {sixth} of 6: {min(samples):.1f} to {max(samples):.1f} MiB", file=sys.stderr)
+            figures.add(f"backend under churn, part {sixth} of 6", backend, "less", "MiB")
+            print(f"{store}: part {sixth} of 6: {min(samples):.1f} to {max(samples):.1f} MiB of heap,"
+                  f" backend {backend:.1f} MiB", file=sys.stderr)
         load.result()

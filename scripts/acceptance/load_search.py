@@ -1,0 +1,82 @@
+"""Runs loads on etcd and on ternd, and lists the worst ratios of ternd's cost to etcd's; lower is better.
+
+A seed draws the sizes and the number of keys, range options, transactions, watchers and their lag, leases,
+connections, compactions, users and TLS. Both stores get the same keys, and then the same requests.
+
+    fill CPU, CPU       the members' CPU time for the initial keys, and for the requests and watchers
+    memory              the members' anonymous memory, at the highest of the samples after each phase
+    fresh size, size    the backend's size after the initial keys, and at the end
+    p99                 the latency of the requests, which includes the time in the Python client
+
+A load with a ratio above 1.1, other than p99, runs twice more. The exit code is 1 if its median stays above.
+"""
+import argparse
+import re
+import statistics
+import tempfile
+
+import drawn_loads
+from cluster import AcceptanceError, Certificates, refuse
+from drawn_loads import Load
+from load_run import measure
+
+RATIO_MAX = 1.1
+COLUMNS = ("fill CPU", "CPU", "memory", "fresh size", "size", "p99")
+# The client shares the machine with the members, so the latency is too noisy for a limit.
+LIMITED = COLUMNS[:-1]
+
+
+def seeds(text: str) -> range:
+    found = re.fullmatch(r"(\d+)(?:-(\d+))?", text)
+    if not found or not (numbers := range(int(found[1]), int(found[2] or found[1]) + 1)):
+        raise argparse.ArgumentTypeError(f"'{text}' is neither a seed nor a range such as 1-100")
+    return numbers
+
+
+def excessive(ratios: dict[str, float]) -> list[str]:
+    return [column for column in LIMITED if ratios[column] > RATIO_MAX]
+
+
+def compare(options: argparse.Namespace, load: Load, certificates: Certificates) -> dict[str, float]:
+    def one_round() -> dict[str, float]:
+        theirs, ours = (measure(store, load, certificates) for store in (options.etcd, options.ternd))
+        return {column: ours[column] / theirs[column] for column in COLUMNS}
+
+    rounds = [one_round()]
+    while len(rounds) < max(options.rounds, 3 if excessive(rounds[0]) else 1):
+        rounds.append(one_round())
+    return {column: statistics.median(ratios[column] for ratios in rounds) for column in COLUMNS}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
+                                     prog="scripts/accept load-search")
+    parser.add_argument("--etcd", default="etcd-3.5", help="the path of etcd (default: Debian's 3.5)")
+    parser.add_argument("--ternd", default="ternd", help="the path of ternd (default: the release build)")
+    parser.add_argument("--rounds", type=int, default=1, help="take the median of this many rounds (default: 1)")
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--seeds", type=seeds, default="1-100", help="a seed or a range (default: %(default)s)")
+    choice.add_argument("--sizes", action="store_true", help="instead of seeds, values of 100 bytes to 100 kB with churn")
+    options = parser.parse_args()
+    loads = drawn_loads.sizes() if options.sizes else [drawn_loads.draw(seed) for seed in options.seeds]
+    results = []
+    print(f"{'ternd / etcd':14}" + "".join(f"{column:>11}" for column in COLUMNS))
+    try:
+        with tempfile.TemporaryDirectory(prefix="load-search-") as directory:
+            certificates = Certificates(directory)
+            for load in loads:
+                ratios = compare(options, load, certificates)
+                results.append((load, ratios))
+                print(f"{load.name:14}" + "".join(f"{ratios[column]:11.2f}" for column in COLUMNS), flush=True)
+    except AcceptanceError as error:
+        refuse(str(error))
+    for column in COLUMNS:
+        load, ratios = max(results, key=lambda result: result[1][column])
+        median = statistics.median(ratios[column] for _, ratios in results)
+        print(f"\n{column}: median {median:.2f}, worst {ratios[column]:.2f} with {load.name}\n  {load}")
+    if behind := [f"{load.name} ({', '.join(excessive(ratios))})" for load, ratios in results if excessive(ratios)]:
+        refuse(f"ratios above {RATIO_MAX}: {'; '.join(behind)}", 1)
+
+
+if __name__ == "__main__":
+    main()
