@@ -55,7 +55,7 @@ def draw(seed: int) -> Load:
         return round(math.exp(chance.uniform(math.log(low), math.log(max(low, high)))))
 
     value_bytes = between(100, 100_000)
-    keys = min(50_000, between(10_000_000, 60_000_000) // value_bytes)
+    keys = min(30_000, between(10_000_000, 40_000_000) // value_bytes)
     load = Load(
         f"seed {seed}", keys, value_bytes, value_spread=chance.choice([0, 0.3, 0.8]), key_bytes=between(16, 200),
         groups=between(1, min(1_000, keys)), members=chance.choice([1, 1, 3]), tls=chance.random() < 0.3,

@@ -22,6 +22,8 @@ TIMEOUT = 60
 # A compaction keeps this many revisions, which is more than the requests in flight can use up.
 KEPT_REVISIONS = 200
 WATCHERS_PER_STREAM = 100
+# With users, etcd checks every key of a lease at each put, so larger leases would take minutes.
+KEYS_PER_LEASE_MAX = 100
 # Values are cut from random bytes, so that compression would gain nothing.
 RANDOM_BYTES = random.Random(0).randbytes(2 * VALUE_BYTES_MAX)
 
@@ -145,7 +147,7 @@ class Run:
 
     def put(self, number: int) -> bytes:
         size, start = next(self.values)
-        lease = number % self.load.leases + 1 if self.load.leases else 0
+        lease = number % self.load.leases + 1 if number < KEYS_PER_LEASE_MAX * self.load.leases else 0
         return field(1, self.key(number)) + field(2, RANDOM_BYTES[start:start + size]) + field(3, lease)
 
     def transact(self, numbers: list[int]) -> None:
@@ -178,8 +180,7 @@ class Run:
         elif kind == "list":
             self.send("KV/Range", self.list_request())
         elif self.load.leases and number % 2:
-            with_keys = self.load.leases > 10
-            self.send("Lease/LeaseTimeToLive", message({1: number % self.load.leases + 1, 2: with_keys}))
+            self.send("Lease/LeaseTimeToLive", message({1: number % self.load.leases + 1, 2: True}))
         else:
             self.send("Lease/LeaseGrant", message({1: self.chance.choice([2, 600])}))
 

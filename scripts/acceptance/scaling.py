@@ -34,8 +34,8 @@ def key(number: int) -> bytes:
     return b"k/%08d" % number
 
 
-def puts(numbers: range) -> list[Any]:
-    return [rpc.RequestOp(request_put=rpc.PutRequest(key=key(number), value=b"v" * 100)) for number in numbers]
+def puts(numbers: range, lease: int = 0) -> list[Any]:
+    return [rpc.RequestOp(request_put=rpc.PutRequest(key=key(number), value=b"v" * 100, lease=lease)) for number in numbers]
 
 
 class Store:
@@ -47,10 +47,10 @@ class Store:
         self.client = Client(cluster.members[0].endpoint)
         self.auth = rpc.AuthStub(self.client.channel)
         self.numbers = itertools.count(1_000_000)
-        for first in range(0, sizes["keys"], 1_000):
-            self.client.txn(rpc.TxnRequest(success=puts(range(first, first + 1_000))))
         for lease in range(1, sizes["leases"] + 1):
             self.client.grant(lease, 3_600)
+        for first in range(0, sizes["keys"], 1_000):
+            self.client.txn(rpc.TxnRequest(success=puts(range(first, first + 1_000), lease=1)))
         self.add_accounts()
         self.root, self.user = self.log_in("root"), self.log_in("user")
         self.watch_requests: queue.SimpleQueue[Any] = queue.SimpleQueue()
@@ -130,6 +130,7 @@ class Store:
                      for number in range(count)]
         return {
             "put": (50, lambda: self.put(key(7))),
+            "put with the lease of all keys": (50, lambda: self.put(key(8), lease=1)),
             "get": (50, lambda: self.read(key=key(7))),
             "put and delete": (50, self.put_and_delete),
             "count": (50, lambda: self.read(key=b"k/", range_end=b"k0", count_only=True)),

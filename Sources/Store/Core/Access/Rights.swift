@@ -43,16 +43,28 @@ public struct Rights {
         try self.use(self.merged?.writes, key, rangeEnd)
     }
 
+    /// The keys of a lease, and optional bounds between which they all lie.
+    public typealias Attached<Keys> = (keys: Keys, bounds: (first: [UInt8], last: [UInt8])?)
+
     /// Whoever is told of a lease's keys reads them; root need not have them listed.
-    public func read(attached keys: () -> some Sequence<[UInt8]>) throws(EtcdError) {
-        guard !self.isRoot else { return }
-        for key in keys() { try self.read(key) }
+    public func read(attached: () -> Attached<some Sequence<[UInt8]>>) throws(EtcdError) {
+        if !self.isRoot { try self.use(self.merged?.reads, attached()) }
     }
 
     /// Whoever prolongs, ends or shares a lease decides over the keys that hang on it.
-    public func write(attached keys: () -> some Sequence<[UInt8]>) throws(EtcdError) {
-        guard !self.isRoot else { return }
-        for key in keys() { try self.write(key) }
+    public func write(attached: () -> Attached<some Sequence<[UInt8]>>) throws(EtcdError) {
+        if !self.isRoot { try self.use(self.merged?.writes, attached()) }
+    }
+
+    /// A permission for the bounds saves looking at each key, which every put with the lease would have to.
+    private func use(
+        _ keys: [KeySet]?,
+        _ attached: Attached<some Sequence<[UInt8]>>
+    ) throws(EtcdError) {
+        if let (first, last) = attached.bounds, (try? self.use(keys, first, last + [0])) != nil {
+            return
+        }
+        for key in attached.keys { try self.use(keys, key, []) }
     }
 
     private func use(_ keys: [KeySet]?, _ key: [UInt8], _ rangeEnd: [UInt8]) throws(EtcdError) {
@@ -70,7 +82,7 @@ public struct Rights {
     /// Compactions, alarms and the like are asked about by the member that proposes them.
     public func carryOut(
         _ request: InternalRaftRequest.Request,
-        keysOf: (_ lease: Int64) -> some Sequence<[UInt8]>
+        keysOf: (_ lease: Int64) -> Attached<some Sequence<[UInt8]>>
     ) throws(EtcdError) {
         // A transaction may name one lease in every put.
         var leases: Set<Int64> = [0]

@@ -7,9 +7,11 @@ extension ReplicaCore {
     /// Does everything that can be done now, and says what the shell has to do.
     ///
     /// Work is bounded: what is left makes `hasMore` true.
+    /// With `holdsWrites`, queued proposals wait for a later flush.
     /// `isRedirectable` tells by a request's token whether its client would resend it after a redirect.
     public func flush(
         into effects: inout Effects,
+        holdsWrites: Bool = false,
         isRedirectable: (UInt64) -> Bool = { _ in true }
     ) {
         self.wantsTurn = false
@@ -20,7 +22,7 @@ extension ReplicaCore {
             self.chooseSuccessor()
             self.handleStall()
             self.handleBackendStall()
-            self.proposeQueue()
+            if !holdsWrites { self.proposeQueue() }
             self.askForReads()
             self.turnRaft()
             self.redirectWaiting(where: isRedirectable)

@@ -236,6 +236,10 @@ public final class ReplicaCore<Store: Backend> {
     /// Whether this member leads, as far as it knows.
     public var isLeader: Bool { self.raft.role == .leader }
     public var commitIndex: UInt64 { self.raft.commitIndex }
+    /// The proposals that Raft has not taken, and the entries that it has not committed.
+    public var writeCounts: (queued: Int, uncommitted: Int) {
+        (self.proposals.queue.count, Int(self.raft.lastIndex - self.raft.commitIndex))
+    }
     /// Whether a received snapshot is taking the place of the log and the database.
     ///
     /// Until it is done, another one should be refused: its database may have the same name.

@@ -21,7 +21,7 @@ public final class LMDBBackend: Backend {
     private var open = Batch()
     /// Oldest first.
     private var sealed: [SealedBatch] = []
-    /// An empty batch that keeps the room of an earlier one.
+    /// A committed batch, whose room serves a later one.
     private var spare = Batch()
     /// The most that it keeps, in bytes; a batch that grew while nothing could be committed is no
     /// measure for the next.
@@ -63,6 +63,8 @@ public final class LMDBBackend: Backend {
         )
         self.open = self.spare
         self.spare = Batch()
+        // Not before now: while the database's thread holds the rows, emptying them would allocate anew.
+        self.open.removeAll()
         self.sealed.append(batch)
         return batch
     }
@@ -86,10 +88,8 @@ public final class LMDBBackend: Backend {
         }
         while let first = self.sealed.first, first.number <= number {
             self.sealed.removeFirst()
-            // Its room serves the next batch, unless that thread still holds it.
             self.spare = first.bytes > Self.spareBytesMax ? Batch() : first.rows
         }
-        self.spare.removeAll()
     }
 
     public func put(_ bucket: Bucket, _ key: Span<UInt8>, _ value: Span<UInt8>) {

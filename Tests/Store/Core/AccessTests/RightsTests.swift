@@ -105,12 +105,27 @@ import Testing
             for _ in 0..<4 {
                 // Each lease has the key of its number.
                 func ask(_ name: String) -> Bool {
-                    (try? Self.rights(accounts, name).carryOut(.txn(txn)) { [[UInt8($0)]] }) != nil
+                    (try? Self.rights(accounts, name).carryOut(.txn(txn)) { ([[UInt8($0)]], nil) })
+                        != nil
                 }
                 #expect(ask("u") == isAllowed && ask("root") && !ask("stranger"), "\(txn)")
                 txn = TxnRequest(failure: [RequestOp(request: .requestTxn(txn))])
             }
         }
+    }
+
+    @Test func `the keys of a lease are looked at only if its bounds are not permitted`() throws {
+        let permissions = [([1], [4]), ([6], [])].map {
+            Permission(permType: .write, key: $0, rangeEnd: $1)
+        }
+        let rights = Self.rights(try Self.accounts([permissions]))
+        func mayWrite(_ keys: [[UInt8]], last: [UInt8]) -> Bool {
+            (try? rights.write(attached: { (keys, ([1], last)) })) != nil
+        }
+        // Real bounds would include this key.
+        #expect(mayWrite([[9]], last: [3]))
+        #expect(!mayWrite([[1], [4]], last: [4]))
+        #expect(mayWrite([[1], [6]], last: [6]))
     }
 
     @Test func `who was recognised before a change is refused, root too`() throws {

@@ -32,6 +32,16 @@ struct LessorTests {
         return self.keyspace.lessor.takeExpired(limit: 10)
     }
 
+    @Test func `a lease with many keys has bounds around them, also after a restart`() throws {
+        _ = try self.keyspace.grantLease(7, ttl: 60)
+        for key in ["b"] + (0..<30).map({ "c\($0)" }) + ["d"] { try self.put(key, lease: 7) }
+        try self.put("a", lease: 0)
+        for keyspace in [self.keyspace, try Keyspace(checking: self.keyspace.store)] {
+            let bounds = try #require(keyspace.attachedKeys(7).bounds)
+            #expect(bounds.first == Array("b".utf8) && bounds.last == Array("d".utf8))
+        }
+    }
+
     @Test
     func `a grant is raised to the shortest time, and refused when it is too long or there`() throws
     {

@@ -43,8 +43,15 @@ extension Keyspace {
     }
 
     /// The same one by one and in no order, for a question whose answer does not depend on it.
-    public func attachedKeys(_ id: Int64) -> some Sequence<[UInt8]> {
-        self.lessor.keys(of: id).lazy.map { self.index.keys.key($0) }
+    ///
+    /// A lease with many keys also has bounds, between which they all lie.
+    public func attachedKeys(
+        _ id: Int64
+    ) -> (keys: some Sequence<[UInt8]>, bounds: (first: [UInt8], last: [UInt8])?) {
+        (
+            self.lessor.keys(of: id).lazy.map { self.index.keys.key($0) },
+            self.lessor.leases[id]?.bounds
+        )
     }
 
     private func sortedKeys(of id: Int64) -> [(handle: UInt32, key: [UInt8])] {

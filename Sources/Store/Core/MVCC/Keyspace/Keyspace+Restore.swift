@@ -99,7 +99,7 @@ public struct KeyspaceImage<Store: Backend> {
         #endif
         // A lease that is gone took its keys with it; a row that still names one is older than that.
         let lease = row.isDeletion || !self.lessor.exists(row.lease) ? 0 : row.lease
-        self.lessor.attach(handle, to: lease)
+        self.lessor.attach(handle, to: lease, self.index.keys)
         if !row.isDeletion, lease != row.lease {
             self.lessor.orphans.insert(handle)
         } else if !self.lessor.orphans.isEmpty {

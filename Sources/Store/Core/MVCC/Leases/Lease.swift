@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// What the bucket `lease` keeps of a lease: etcd's `leasepb.Lease`.
 struct LeaseRow: Equatable, Sendable {
@@ -51,6 +52,8 @@ struct Lease: Sendable {
     var row: LeaseRow
     /// The handles of the keys attached to it; never walked without sorting.
     var keys: Set<UInt32> = []
+    /// No attached key lies outside these; nil until it has many keys.
+    var bounds: (first: [UInt8], last: [UInt8])?
     /// The tick at which it expires; nil on a member that does not lead.
     var deadline: UInt64?
     /// The tick from which its revocation may be proposed again, once it was.
@@ -61,6 +64,22 @@ struct Lease: Sendable {
     var checkpoint: UInt64 = 0
     /// Whether a checkpoint was proposed that may have yet to be applied.
     var hasCheckpoint = false
+
+    /// A lease with fewer keys has no bounds, which would cost more memory than they save time.
+    private static let boundedKeysMin = 16
+
+    /// Makes the bounds include a key that was just attached.
+    mutating func extendBounds(to handle: UInt32, _ names: borrowing OrderedIndex) {
+        guard self.bounds != nil || self.keys.count >= Self.boundedKeysMin else { return }
+        for handle in self.bounds == nil ? Array(self.keys) : [handle] {
+            let key = names.key(handle)
+            let (first, last) = self.bounds ?? (key, key)
+            self.bounds = (
+                ByteOrder.precedes(key, first) ? key : first,
+                ByteOrder.precedes(last, key) ? key : last
+            )
+        }
+    }
 }
 
 public struct LeaseSettings: Sendable {

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import StoreBasics
 
 #if PlantedBugs
 import PlantedBugs
@@ -99,7 +100,7 @@ public struct Lessor: Sendable {
     func lease(of handle: UInt32) -> Int64 { self.attached[handle] ?? 0 }
 
     /// The handles of the keys attached to a lease, in no order.
-    func keys(of id: Int64) -> [UInt32] { self.leases[id].map { Array($0.keys) } ?? [] }
+    func keys(of id: Int64) -> Set<UInt32> { self.leases[id]?.keys ?? [] }
 
     private func describe(_ lease: Lease) -> Description {
         let remaining = lease.deadline.map { deadline in
@@ -136,13 +137,14 @@ extension Lessor {
     }
 
     /// Attaches the key at `handle` to a lease instead of the one it had; 0 for none.
-    mutating func attach(_ handle: UInt32, to id: Int64) {
+    mutating func attach(_ handle: UInt32, to id: Int64, _ names: borrowing OrderedIndex) {
         let before = self.lease(of: handle)
         guard before != id else { return }
         if before != 0 { self.leases[before]?.keys.remove(handle) }
         if id != 0 {
             precondition(self.leases[id] != nil, "a key was attached to the unknown lease \(id)")
             self.leases[id]?.keys.insert(handle)
+            self.leases[id]?.extendBounds(to: handle, names)
             self.attached[handle] = id
         } else {
             self.attached[handle] = nil

@@ -69,7 +69,7 @@ extension ReplicaCore {
         guard case .buffering(let earlier) = answer.phase else { return false }
         let bytes = earlier + part.count
         answer.phase =
-            bytes < 2 * slice.bytes ? .buffering(bytes: bytes) : .measuring(answer.range, bytes: 0)
+            bytes < slice.bytes ? .buffering(bytes: bytes) : .measuring(answer.range, bytes: 0)
         return false
     }
 

@@ -30,7 +30,9 @@ extension Member {
             do throws(EtcdError) {
                 let bytes = try answer.get()
                 try self.core.rights(of: call.caller)?
-                    .read(attached: { (try? LeaseTimeToLiveResponse(decoding: bytes))?.keys ?? [] })
+                    .read(attached: {
+                        ((try? LeaseTimeToLiveResponse(decoding: bytes))?.keys ?? [], nil)
+                    })
                 self.reply(to: call, .success(bytes))
             } catch {
                 self.refuse(call, self.status(error))

@@ -28,7 +28,11 @@ extension Member: PeerTransportDelegate {
         if self.founding != nil, self.holds(message) { return }
         self.beginTurn()
         if message.type == .app { self.counts.appendsReceived &+= 1 }
-        self.core.receive(message)
+        if message.type == .prop, self.core.isLeader {
+            self.gathered.forwarded.append(message)
+        } else {
+            self.core.receive(message)
+        }
         self.scheduleTurn()
     }
 

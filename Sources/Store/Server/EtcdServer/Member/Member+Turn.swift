@@ -18,7 +18,10 @@ extension Member {
         self.repeater?.beginTurn(at: self.now)
         defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
-        self.core.flush(into: &self.effects) { self.pending.isRedirectable($0) }
+        let holdsWrites = self.holdsWrites()
+        self.core.flush(into: &self.effects, holdsWrites: holdsWrites) {
+            self.pending.isRedirectable($0)
+        }
         if self.core.appliedIndex > applied { self.timeApplying(behind: applied) }
         // The batch must be closed before anything else can reach the core.
         if let number = self.effects.commit { self.commit(number) }
@@ -211,7 +214,9 @@ extension Member {
             if case .write(_, _, let bytes) = step { self.counts.logBytes += bytes.count }
             if case .sync = step { isSynced = true }
         }
-        if isSynced { self.counts.logSyncs.add(took) }
+        guard isSynced else { return }
+        self.counts.logSyncs.add(took)
+        self.gathered.policy.noteSync(took: took)
     }
 
     private func clean(_ batch: DiskBatch) {

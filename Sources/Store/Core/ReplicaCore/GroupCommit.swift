@@ -1,0 +1,33 @@
+/// Decides when a leader proposes the writes that wait, so that concurrent writes share a round of syncs.
+///
+/// A group is complete when it has as many writes as were outstanding at once since the last group. A single
+/// client therefore never waits, and several clients that wait for their responses proceed together. An
+/// incomplete group leaves at its deadline. Times are in nanoseconds.
+public struct GroupCommit: Sendable {
+    /// A larger group would save little more.
+    private static let writesMax = 64
+    private static let windowMax: Int64 = 3_000_000
+
+    /// The time from one group to the deadline of the next.
+    private var window: Int64 = 0
+    private var expectedWrites = 0
+    public private(set) var deadline: Int64 = 0
+
+    public init() {}
+
+    /// Adapts the window to the disk, because waiting costs more than it saves if syncs are fast.
+    public mutating func noteSync(took: Int64) {
+        self.window += (min(Self.windowMax, 6 * took) - self.window) / 4
+    }
+
+    /// Whether the waiting writes must go on waiting; if not, they form a group now.
+    public mutating func holds(waiting: Int, uncommitted: Int, at now: Int64) -> Bool {
+        let outstanding = waiting + uncommitted
+        self.expectedWrites = max(self.expectedWrites, outstanding)
+        guard waiting > 0 else { return false }
+        if waiting < min(self.expectedWrites, Self.writesMax), now < self.deadline { return true }
+        self.expectedWrites = outstanding
+        self.deadline = now + self.window
+        return false
+    }
+}
