@@ -4,9 +4,10 @@ import GRPCTransport
 import NIOCore
 import Platform
 
-/// Writes keys in order, several in a transaction.
+/// Writes keys in order, several in a transaction; with a step of 2, it writes every second one.
 final class Filling: Sendable {
     private let batch: Int
+    private let step: Int
     private let value: [UInt8]
     private let connections: Connections
     private let end: Int
@@ -14,8 +15,9 @@ final class Filling: Sendable {
     private let open: NIOLoopBoundBox<Int>
     private let done: EventLoopPromise<Void>
 
-    init(_ connections: Connections, first: Int, count: Int, bytes: Int, batch: Int) {
+    init(_ connections: Connections, first: Int, count: Int, bytes: Int, batch: Int, step: Int) {
         self.batch = batch
+        self.step = step
         self.value = [UInt8](repeating: 0x76, count: bytes)
         self.connections = connections
         self.end = first + count
@@ -34,14 +36,14 @@ final class Filling: Sendable {
 
     private func next(_ connection: GRPCConnection) {
         let first = self.nextKey.value
-        let last = min(first + self.batch, self.end)
+        let last = min(first + self.batch * self.step, self.end)
         guard first < last else {
             self.open.value -= 1
             if self.open.value == 0 { self.done.succeed() }
             return
         }
         self.nextKey.value = last
-        let operations = (first..<last).map {
+        let operations = stride(from: first, to: last, by: self.step).map {
             RequestOp(request: .requestPut(PutRequest(key: keyName($0), value: self.value)))
         }
         connection.unary(

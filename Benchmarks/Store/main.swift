@@ -3,7 +3,7 @@ import Foundation
 // The load behind scripts/bench-store, which starts the clusters and prints the table.
 //
 //     tern-bench-store load KIND ENDPOINTS CLIENTS SECONDS KEYS PIDS   a `LoadKind`
-//     tern-bench-store fill ENDPOINTS FIRST COUNT BYTES BATCH          writes keys, BATCH a transaction
+//     tern-bench-store fill ENDPOINTS FIRST COUNT BYTES BATCH [STEP]   writes keys, BATCH a transaction
 //     tern-bench-store await ENDPOINT                                  until a linearizable read succeeds
 //
 // ENDPOINTS is a list of host:port; PIDS a list of the servers' processes, whose processor time is
@@ -47,14 +47,25 @@ do {
             processes: list(arguments[6]).compactMap { Int32($0) }
         )
         print(measured.json)
-    case ("fill", 6):
+    case ("fill", 6...7):
         guard let first = Int(arguments[2]), let count = Int(arguments[3]),
-            let bytes = Int(arguments[4]), let batch = Int(arguments[5]), bytes >= 0, batch > 0
+            let bytes = Int(arguments[4]), let batch = Int(arguments[5]), bytes >= 0, batch > 0,
+            let step = arguments.count == 7 ? Int(arguments[6]) : 1, step > 0
         else {
-            fail("fill takes endpoints, first key, count, value size and batch size", status: 64)
+            fail(
+                "fill takes endpoints, first key, count, value size, batch size and step",
+                status: 64
+            )
         }
         let connections = try await Connections.open(list(arguments[1]), clients: 30, dialler)
-        try await Filling(connections, first: first, count: count, bytes: bytes, batch: batch).run()
+        try await Filling(
+            connections,
+            first: first,
+            count: count,
+            bytes: bytes,
+            batch: batch,
+            step: step
+        ).run()
     case ("await", 2):
         print(try await FirstRead(arguments[1], dialler).succeeded())
     default:

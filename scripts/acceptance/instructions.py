@@ -7,11 +7,15 @@ import urllib.request
 from collections.abc import Iterator
 
 from cluster import AcceptanceError, Cluster, Member, eventually
+from wire_encoding import field, message
 
 KEY = b"\x0a\x0ckey000000000"
 PUT = KEY + b"\x12\x80\x02" + b"v" * 256
 REQUESTS = {"put": ("Put", PUT), "linearizable read": ("Range", KEY), "serializable read": ("Range", KEY + b"\x38\x01")}
 WATCHERS = 100
+LISTED_KEYS = 100
+# The number of that field of a RangeRequest.
+KEYS_ONLY = 8
 GRPC = ["-H", "content-type: application/grpc", "-H", "te: trailers"]
 
 
@@ -23,13 +27,13 @@ def run(*command: object) -> str:
     return done.stdout
 
 
-def frame(message: bytes) -> bytes:
-    return b"\0" + len(message).to_bytes(4, "big") + message
+def frame(request: bytes) -> bytes:
+    return b"\0" + len(request).to_bytes(4, "big") + request
 
 
-def load(member: Member, method: str, message: bytes, count: int, in_flight: int) -> None:
+def load(member: Member, method: str, request: bytes, count: int, in_flight: int) -> None:
     body = member.directory / "body"
-    body.write_bytes(frame(message))
+    body.write_bytes(frame(request))
     said = run("h2load", "-c1", f"-m{in_flight}", f"-n{count}", "-d", body, *GRPC,
                f"{member.client}/etcdserverpb.KV/{method}")
     data = re.search(r"\((\d+)\) data", said)
@@ -46,12 +50,12 @@ def metric(member: Member, name: str) -> float:
     return float(found.group(1))
 
 
-def counted(members: list[Member], method: str, message: bytes, count: int, in_flight: int = 100) -> int:
+def counted(members: list[Member], method: str, request: bytes, count: int, in_flight: int = 100) -> int:
     """The instructions of all threads of the members for `count` requests to the first, after a warm-up."""
-    load(members[0], method, message, max(in_flight, count // 20), in_flight)
+    load(members[0], method, request, max(in_flight, count // 20), in_flight)
     for member in members:
         run("callgrind_control", "--zero", member.pid)
-    load(members[0], method, message, count, in_flight)
+    load(members[0], method, request, count, in_flight)
     return sum(dumped(member) for member in members)
 
 
@@ -82,6 +86,17 @@ def per_event(member: Member, events: int) -> float:
             watchers.kill()
 
 
+def per_listed_key(member: Member, lists: int) -> dict[str, float]:
+    """The instructions for each key of a list, whose values of 2 KiB are read from the backend's file."""
+    puts = (field(2, field(2, message({1: b"list/%d" % number, 2: b"v" * 2048}))) for number in range(LISTED_KEYS))
+    load(member, "Txn", b"".join(puts), 1, 1)
+    # A physical compaction commits.
+    load(member, "Compact", message({1: 2, 2: True}), 1, 1)
+    requests = {"listed value": {}, "listed key alone": {KEYS_ONLY: True}}
+    return {name: counted([member], "Range", message({1: b"list/", 2: b"list0", **options}), lists, in_flight=1)
+            / (lists * LISTED_KEYS) for name, options in requests.items()}
+
+
 @contextlib.contextmanager
 def under_callgrind(binary: str, size: int, *flags: str) -> Iterator[list[Member]]:
     """The members of a new cluster, the leader first."""
@@ -101,6 +116,7 @@ def measure(binary: str, count: int) -> dict[str, float]:
     with under_callgrind(binary, 1) as members:
         figures = {name: counted(members, *request, count) / count for name, request in REQUESTS.items()}
         figures["watch event"] = per_event(members[0], 2 * count)
+        figures.update(per_listed_key(members[0], max(1, count // LISTED_KEYS)))
     # With one request in flight and few heartbeats, the count depends little on the machine's speed.
     with under_callgrind(binary, 3, "--heartbeat-interval=1000", "--election-timeout=10000") as members:
         puts = max(1, count // 20)

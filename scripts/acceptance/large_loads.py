@@ -28,12 +28,12 @@ def call(member: Member, path: str, **request: object) -> Any:
         return json.load(response)
 
 
-def fill(cluster: Cluster, first: int, count: int, value_bytes: int, batch: int) -> None:
+def fill(cluster: Cluster, first: int, count: int, value_bytes: int, batch: int, step: int = 1) -> None:
     """Writes keys in slices, and repeats a slice in which a slow disk made a request time out."""
     for key in range(first, first + count, SLICE):
         for attempts_left in (2, 1, 0):
             try:
-                bench("fill", cluster.endpoints, key, min(SLICE, first + count - key), value_bytes, batch)
+                bench("fill", cluster.endpoints, key, min(SLICE, first + count - key), value_bytes, batch, step)
                 break
             except AcceptanceError as error:
                 print(f"{cluster.binary}: writing from key {key}: {error}", file=sys.stderr)
@@ -73,18 +73,26 @@ def serves(member: Member, revision: int) -> bool:
 
 
 def time_beside_puts(figures: Figures, member: Member, name: str, work: Callable[[], object]) -> None:
-    """Times some work, and the slowest put of a client that puts every 10 ms meanwhile."""
-    began, slowest = time.monotonic(), 0.0
+    """Times some work, and the slowest put of a client that puts every 10 ms and repeats a failed put."""
+    def finish_work() -> float:
+        work()
+        return time.monotonic()
+
+    began = sent = time.monotonic()
+    slowest = 0.0
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        working = pool.submit(lambda: (work(), time.monotonic())[1])
+        working = pool.submit(finish_work)
         while not working.done():
-            sent = time.monotonic()
+            has_succeeded = True
             try:
                 call(member, "kv/put", key="AA==")
             except OSError as error:
                 print(f"a put failed during the {name}: {error}", file=sys.stderr)
+                has_succeeded = False
             slowest = max(slowest, time.monotonic() - sent)
             time.sleep(0.01)
+            if has_succeeded:
+                sent = time.monotonic()
     figures.add(name, working.result() - began, "less", "s")
     figures.add(f"slowest put during the {name}", slowest * 1000, "less", "ms")
 
@@ -138,11 +146,11 @@ def recovery(figures: Figures, store: str, directory: str, options: argparse.Nam
 
 
 def maintenance(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
-    """Loads one member and overwrites half of its keys. Then it compacts and defragments."""
+    """Loads one member and overwrites every second key. Then it compacts and defragments."""
     with Cluster(store, directory, flags=large_flags(options)) as cluster:
         (member,) = cluster.start().members
         fill(cluster, 0, options.keys, VALUE_BYTES, BATCH)
-        fill(cluster, 0, options.keys // 2, VALUE_BYTES, BATCH)
+        fill(cluster, 0, options.keys, VALUE_BYTES, BATCH, step=2)
         # The load's own writes are not to be charged to the compaction.
         os.sync()
         revision = call(member, "kv/put", key="AA==")["header"]["revision"]

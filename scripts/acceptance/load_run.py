@@ -1,6 +1,5 @@
 """Runs a `Load` on a new cluster, and measures its members. Any failed request fails the run."""
 import concurrent.futures
-import functools
 import itertools
 import queue
 import random
@@ -14,13 +13,15 @@ from typing import Any
 from cluster import AcceptanceError, Certificates, Cluster
 from drawn_loads import VALUE_BYTES_MAX, Load
 from store_loads import memory
-from storeclient import grpc, varint
+from storeclient import grpc
+from wire_encoding import field, message
 from wiretext import fields
 
 FLAGS = ["--bcrypt-cost=4", "--log-level=error", "--max-request-bytes=10000000"]
 TIMEOUT = 60
-# A compaction keeps this many revisions, which is more than the requests in flight can use up.
-KEPT_REVISIONS = 200
+# The distance of a list of the past from the latest revision.
+PAST_REVISIONS = 100
+MEMORY_SAMPLES = 20
 WATCHERS_PER_STREAM = 100
 # With users, etcd checks every key of a lease at each put, so larger leases would take minutes.
 KEYS_PER_LEASE_MAX = 100
@@ -34,20 +35,6 @@ LESS = MOD_REVISION = READ_WRITE = 2
 CREATED, CANCELED, COMPACT_REVISION, SORT_TARGET = 3, 4, 5, 6
 LIST_FIELDS = {"limit": 3, "revision": 4, "sort": 5, "serializable": 7, "keys_only": 8, "count_only": 9,
                "min_mod_revision": 10}
-
-
-cached_varint = functools.cache(varint)
-
-
-def field(number: int, value: bytes | int) -> bytes:
-    """Encodes a field by its number in etcd's rpc.proto. The generated classes would take most of a run's time."""
-    if isinstance(value, int):
-        return bytes(cached_varint(number << 3) + cached_varint(value))
-    return b"".join((cached_varint(number << 3 | 2), cached_varint(len(value)), value))
-
-
-def message(values: dict[int, bytes | int]) -> bytes:
-    return b"".join(itertools.starmap(field, values.items()))
 
 
 def revision_of(response: bytes) -> int:
@@ -73,6 +60,8 @@ class Run:
         self.latencies: list[float] = []
         self.revision = self.oldest_revision = 1
         self.heap = 0.0
+        # The sizes of the responses and events; several threads append.
+        self.received: list[int] = []
         self.streams: list[Any] = []
         self.stream_requests: list[queue.SimpleQueue[Any]] = []
 
@@ -112,6 +101,7 @@ class Run:
         def finish(future: Any) -> None:
             try:
                 self.latencies.append(time.monotonic() - began)
+                self.received.append(len(future.result()))
                 self.revision = max(self.revision, revision_of(future.result()))
             except grpc.RpcError as error:
                 self.errors.append(error)
@@ -129,6 +119,9 @@ class Run:
         self.room.release(self.load.in_flight)
         if self.errors:
             raise self.errors[0]
+        self.sample_memory()
+
+    def sample_memory(self) -> None:
         self.heap = max(self.heap, memory(self.cluster)[0])
 
     def prefix(self, number: int) -> bytes:
@@ -159,7 +152,7 @@ class Run:
     def list_request(self) -> bytes:
         settings = {
             "limit": self.chance.choice([1, 50, 500]), "sort": self.chance.randint(1, 2),
-            "revision": max(self.oldest_revision, self.revision - KEPT_REVISIONS // 2),
+            "revision": max(self.oldest_revision, self.revision - PAST_REVISIONS),
             "min_mod_revision": self.revision // 2,
         }
         values = self.group(self.chance.randrange(self.load.groups))
@@ -212,18 +205,19 @@ class Run:
                 start = first_revision and round(first_revision + self.chance.random() * (self.revision - first_revision))
                 requests.put(message({1: message({**self.group(number), 3: start, 6: self.load.previous_values})}))
             self.channels.append(self.connect(len(self.streams)))
+            timeout = None if self.load.watcher_lag == "stalled" else TIMEOUT
             stub = self.channels[-1].stream_stream("/etcdserverpb.Watch/Watch")
-            self.streams.append(stub(iter(requests.get, None), TIMEOUT, self.user))
+            self.streams.append(stub(iter(requests.get, None), timeout, self.user))
             self.stream_requests.append(requests)
             if not first_revision and not all(CREATED in dict(fields(next(self.streams[-1]))) for _ in numbers):
                 raise AcceptanceError("a watcher was not created")
             yield self.streams[-1], len(numbers)
 
-    @staticmethod
-    def follow(stream: Any, watchers: int) -> None:
+    def follow(self, stream: Any, watchers: int) -> None:
         """Reads until each watcher has the last event of its group, or has lost it to a compaction."""
         while watchers:
             response = next(stream)
+            self.received.append(len(response))
             # Only a short response can be a cancellation.
             values = dict(fields(response)) if len(response) < 200 else {}
             if CANCELED in values and COMPACT_REVISION not in values:
@@ -235,13 +229,18 @@ class Run:
         load, first_revision = self.load, self.revision
         streams = [] if load.watcher_lag == "resumed" else list(self.watch())
         readers = [pool.submit(self.follow, *stream) for stream in streams if load.watcher_lag == "live"]
-        self.latencies = []
+        self.latencies, mark = [], self.revision
         kinds = self.chance.choices(list(load.weights), list(load.weights.values()), k=load.requests)
         for number, kind in enumerate(kinds, 1):
             self.request(kind, number)
-            is_due = load.compactions and number % max(1, load.requests // load.compactions) == 0
-            if is_due and self.revision - KEPT_REVISIONS > self.oldest_revision:
-                self.compact(self.revision - KEPT_REVISIONS)
+            if number % max(1, load.requests // MEMORY_SAMPLES) == 0:
+                self.sample_memory()
+            if load.compactions and number % max(1, load.requests // load.compactions) == 0:
+                # As in Kubernetes, a compaction keeps the history since the previous one.
+                self.drain()
+                if mark > self.oldest_revision + 1:
+                    self.compact(mark - 1)
+                mark = self.revision
         self.drain()
         latencies = sorted(self.latencies)
         if load.watcher_lag == "resumed":
@@ -263,13 +262,15 @@ class Run:
             self.enable_users()
         before_fill = self.cpu_seconds()
         self.fill()
+        fill_seconds = self.cpu_seconds() - before_fill
         fresh_size = self.size()
-        after_fill = self.cpu_seconds()
+        before_requests = self.cpu_seconds()
+        self.received = []
         latencies = self.serve_requests(pool)
-        size = self.size()
+        seconds = self.cpu_seconds() - before_requests
         return {
-            "fill CPU": after_fill - before_fill, "CPU": self.cpu_seconds() - after_fill, "memory": self.heap,
-            "fresh size": fresh_size, "size": size, "p99": latencies[len(latencies) * 99 // 100],
+            "fill CPU": fill_seconds, "CPU": seconds, "memory": self.heap, "fresh size": fresh_size, "size": self.size(),
+            "p99": latencies[len(latencies) * 99 // 100], "received": sum(self.received),
         }
 
 

@@ -4,11 +4,14 @@ A seed draws the sizes and the number of keys, range options, transactions, watc
 connections, compactions, users and TLS. Both stores get the same keys, and then the same requests.
 
     fill CPU, CPU       the members' CPU time for the initial keys, and for the requests and watchers
-    memory              the members' anonymous memory, at the highest of the samples after each phase
+    memory              the members' anonymous memory, at the highest of about 20 samples
     fresh size, size    the backend's size after the initial keys, and at the end
     p99                 the latency of the requests, which includes the time in the Python client
+    received            the bytes of the responses and events; far from 1, the stores did different work,
+                        as when a compaction has overtaken the watchers of one
 
-A load with a ratio above 1.1, other than p99, runs twice more. The exit code is 1 if its median stays above.
+A load with a ratio above 1 runs twice more. The exit code is 1 if a median is above 1.1.
+The last two columns have no limit.
 """
 import argparse
 import re
@@ -21,9 +24,9 @@ from drawn_loads import Load
 from load_run import measure
 
 RATIO_MAX = 1.1
-COLUMNS = ("fill CPU", "CPU", "memory", "fresh size", "size", "p99")
+COLUMNS = ("fill CPU", "CPU", "memory", "fresh size", "size", "p99", "received")
 # The client shares the machine with the members, so the latency is too noisy for a limit.
-LIMITED = COLUMNS[:-1]
+LIMITED = COLUMNS[:-2]
 
 
 def seeds(text: str) -> range:
@@ -33,8 +36,8 @@ def seeds(text: str) -> range:
     return numbers
 
 
-def excessive(ratios: dict[str, float]) -> list[str]:
-    return [column for column in LIMITED if ratios[column] > RATIO_MAX]
+def excessive(ratios: dict[str, float], limit: float = RATIO_MAX) -> list[str]:
+    return [column for column in LIMITED if ratios[column] > limit]
 
 
 def compare(options: argparse.Namespace, load: Load, certificates: Certificates) -> dict[str, float]:
@@ -43,7 +46,7 @@ def compare(options: argparse.Namespace, load: Load, certificates: Certificates)
         return {column: ours[column] / theirs[column] for column in COLUMNS}
 
     rounds = [one_round()]
-    while len(rounds) < max(options.rounds, 3 if excessive(rounds[0]) else 1):
+    while len(rounds) < max(options.rounds, 3 if excessive(rounds[0], 1) else 1):
         rounds.append(one_round())
     return {column: statistics.median(ratios[column] for ratios in rounds) for column in COLUMNS}
 
@@ -60,17 +63,18 @@ def main() -> None:
     options = parser.parse_args()
     loads = drawn_loads.sizes() if options.sizes else [drawn_loads.draw(seed) for seed in options.seeds]
     results = []
-    print(f"{'ternd / etcd':14}" + "".join(f"{column:>11}" for column in COLUMNS))
+    print(f"{'ternd / etcd':13}" + "".join(f" {column:>7}" for column in COLUMNS))
     try:
         with tempfile.TemporaryDirectory(prefix="load-search-") as directory:
             certificates = Certificates(directory)
             for load in loads:
                 ratios = compare(options, load, certificates)
                 results.append((load, ratios))
-                print(f"{load.name:14}" + "".join(f"{ratios[column]:11.2f}" for column in COLUMNS), flush=True)
+                print(f"{load.name:13}" + "".join(f" {ratios[column]:{max(7, len(column))}.2f}" for column in COLUMNS),
+                      flush=True)
     except AcceptanceError as error:
         refuse(str(error))
-    for column in COLUMNS:
+    for column in COLUMNS[:-1]:
         load, ratios = max(results, key=lambda result: result[1][column])
         median = statistics.median(ratios[column] for _, ratios in results)
         print(f"\n{column}: median {median:.2f}, worst {ratios[column]:.2f} with {load.name}\n  {load}")

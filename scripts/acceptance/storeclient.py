@@ -6,6 +6,7 @@ os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
 
 import grpc
 from etcd3 import etcdrpc as rpc
+from wire_encoding import varint
 
 
 class Unknown(Exception):
@@ -67,14 +68,6 @@ class Client:
 
     def close(self):
         self.channel.close()
-
-
-def varint(number):
-    out = bytearray()
-    while number > 0x7F:
-        out.append(number & 0x7F | 0x80)
-        number >>= 7
-    return bytes(out + bytes([number]))
 
 
 class HashAnswer:

@@ -263,8 +263,8 @@ package final class Node {
     }
 
     /// Ends a turn of the core, and takes its effects.
-    package func flush(_ core: ReplicaCore<MemoryBackend>) {
-        core.flush(into: &self.effects)
+    package func flush(_ core: ReplicaCore<MemoryBackend>, holdsWrites: Bool = false) {
+        core.flush(into: &self.effects, holdsWrites: holdsWrites)
         if let rows = self.installed, core.appliedIndex >= MemberRows.consistentIndex(rows) {
             self.installed = nil
         }

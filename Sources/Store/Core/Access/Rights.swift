@@ -56,7 +56,7 @@ public struct Rights {
         if !self.isRoot { try self.use(self.merged?.writes, attached()) }
     }
 
-    /// A permission for the bounds saves looking at each key, which every put with the lease would have to.
+    /// A permission for the bounds covers all keys, so a put need not check each key of its lease.
     private func use(
         _ keys: [KeySet]?,
         _ attached: Attached<some Sequence<[UInt8]>>

@@ -1,7 +1,7 @@
 /// Decides when a leader proposes the writes that wait, so that concurrent writes share a round of syncs.
 ///
-/// A group is complete when it has as many writes as were outstanding at once since the last group. A single
-/// client therefore never waits, and several clients that wait for their responses proceed together. An
+/// A group is complete when it has as many writes as were outstanding at once since the last group. Writes that
+/// do not overlap therefore never wait, and several clients that wait for their responses proceed together. An
 /// incomplete group leaves at its deadline. Times are in nanoseconds.
 public struct GroupCommit: Sendable {
     /// A larger group would save little more.

@@ -7,7 +7,7 @@ extension ReplicaCore {
     /// Does everything that can be done now, and says what the shell has to do.
     ///
     /// Work is bounded: what is left makes `hasMore` true.
-    /// With `holdsWrites`, queued proposals wait for a later flush.
+    /// With `holdsWrites`, proposals wait for a later flush, which the caller must bring about.
     /// `isRedirectable` tells by a request's token whether its client would resend it after a redirect.
     public func flush(
         into effects: inout Effects,

@@ -60,7 +60,8 @@ extension ReplicaCore {
             return
         }
         if isProposal, message.entries.contains(where: self.isUnreadableChange) { return }
-        if isProposal, self.raft.leader == 0 {
+        if isProposal, self.raft.leader == 0 || self.isLeader {
+            if self.proposals.held.isFull { self.proposeHeld() }
             return self.proposals.held.add(message, until: self.now + self.options.requestTicks)
         }
         self.noteAnswer(message)

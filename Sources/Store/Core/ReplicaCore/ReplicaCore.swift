@@ -237,8 +237,11 @@ public final class ReplicaCore<Store: Backend> {
     public var isLeader: Bool { self.raft.role == .leader }
     public var commitIndex: UInt64 { self.raft.commitIndex }
     /// The proposals that Raft has not taken, and the entries that it has not committed.
-    public var writeCounts: (queued: Int, uncommitted: Int) {
-        (self.proposals.queue.count, Int(self.raft.lastIndex - self.raft.commitIndex))
+    public var writeCounts: (waiting: Int, uncommitted: Int) {
+        (
+            self.proposals.queue.count + self.proposals.held.entryCount,
+            Int(self.raft.lastIndex - self.raft.commitIndex)
+        )
     }
     /// Whether a received snapshot is taking the place of the log and the database.
     ///

@@ -1,3 +1,4 @@
+import EtcdAPI
 import ReplicaCore
 import Testing
 
@@ -37,6 +38,28 @@ import Testing
         #expect((window - 10...window).contains(policy.deadline))
         let held = (0..<2).map { policy.holds(waiting: 1, uncommitted: 0, at: window + $0) }
         #expect(held == [false, false])
+    }
+
+    @Test func `a forwarded write that waits for its group survives a transfer of leadership`()
+        throws
+    {
+        var settings = Simulation.Settings()
+        settings.groupTurns = 20
+        let simulation = try Simulation(3, seed: 1, settings)
+        let leader = try simulation.waitForQuiet()
+        let (writer, successor) = (leader % 3 + 1, (leader + 1) % 3 + 1)
+        var outcome: Outcome?
+        simulation.ask(writer, .put(PutRequest(key: [1], value: [2]))) { outcome = $0 }
+        try #require(try simulation.run { simulation[leader].core?.writeCounts.waiting == 1 })
+        _ = try simulation.call(leader, .moveLeader(MoveLeaderRequest(targetID: successor)))
+        try #require(try simulation.run { outcome != nil })
+        try simulation.run(turns: 100)
+        let found = try simulation.answer(
+            writer,
+            .range(RangeRequest(key: [1])),
+            as: RangeResponse.self
+        )
+        #expect(found.kvs.map(\.value) == [[2]])
     }
 
     @Test func `a large group does not wait for the last one's commit`() {

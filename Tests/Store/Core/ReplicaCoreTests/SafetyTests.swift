@@ -48,6 +48,7 @@ import Testing
     ) throws {
         var settings = Simulation.Settings()
         settings.workMax = 2
+        settings.groupTurns = seed % 2 == 0 ? 5 : 1
         settings.loss = 0.02
         settings.snapshotCount = 20
         settings.snapshotCatchUp = 5

@@ -38,6 +38,9 @@ enum CompactionRows {
 ///
 /// The deletion also hashes the rows that it goes over; see `compactionHash(at:)`.
 extension Keyspace {
+    /// How many bytes around a deleted row a backend may rewrite.
+    private static var neighbourBytes: Int { 32 << 10 }
+
     /// Whether rows are still to be deleted.
     public var isCompacting: Bool { self.compaction != nil }
     /// The revision up to which rows are still to be deleted; nil when none are.
@@ -74,6 +77,7 @@ extension Keyspace {
         self.purgedRevision = max(self.purgedRevision, progress.revision)
         var doomed: [[UInt8]] = []
         var (hash, seen, bytes) = (progress.hash, 0, 0)
+        var survivingBytes = 0
         var next: Revision?
         let start = RevisionKey.encode(progress.next)
         self.store.scan(.key, from: start.span) { key, value in
@@ -87,7 +91,7 @@ extension Keyspace {
             bytes += value.count
             let name = value.extracting(Self.name(inRow: value))
             let survives = self.survives(name, revision, progress.revision)
-            if !survives { doomed.append(key.copied) }
+            if survives { survivingBytes += value.count } else { doomed.append(key.copied) }
             if let begun = hash, survives || revision.main > begun.compactRevision {
                 hash?.hash = CRC32C.update(CRC32C.update(begun.hash, key), value)
             }
@@ -95,7 +99,8 @@ extension Keyspace {
         }
         for key in doomed { self.store.delete(.key, key.span) }
         self.counts.compactedRows &+= doomed.count
-        if !doomed.isEmpty { self.counts.compactionBytes &+= bytes }
+        self.counts.examinedRows &+= seen
+        self.counts.rewrittenBytes &+= min(survivingBytes, doomed.count * Self.neighbourBytes)
         if let next {
             self.compaction = CompactionProgress(
                 revision: progress.revision,

@@ -10,8 +10,10 @@ public struct KeyspaceCounts: Sendable {
     /// Transactions of more than one operation: etcd counts no others.
     public internal(set) var transactions = 0
     public internal(set) var compactedRows = 0
-    /// The bytes of the rows that were examined by the steps of compactions that deleted any.
-    public internal(set) var compactionBytes = 0
+    /// The rows that compactions have examined.
+    public internal(set) var examinedRows = 0
+    /// An upper estimate of the surviving bytes that a backend has to rewrite for the compacted rows.
+    public internal(set) var rewrittenBytes = 0
     public internal(set) var leasesGranted = 0
     public internal(set) var leasesRevoked = 0
     /// Events told, once for each watcher.

@@ -34,8 +34,8 @@ struct CatchUpBatch: Sendable {
     var cursor: Revision
     /// The revision that must be read to its end before the batch is complete.
     var openRevision: Int64
-    /// Whether the batch is full, and only goes on to the end of that revision.
-    var isResumed = false
+    /// Whether the batch only goes on to the end of that revision.
+    var isFull = false
     private(set) var slots: [UInt32] = []
     var groups: [Group] = []
     /// Finds the groups of a key.

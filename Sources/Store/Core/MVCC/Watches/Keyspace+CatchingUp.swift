@@ -36,13 +36,14 @@ extension Keyspace {
             for slot in batch.slots { self.watches.watchers[Int(slot)]?.batchGroup = nil }
             return true
         }
-        let (rows, unread) = self.readRows(for: batch, rowsMax: rowsMax, bytesMax: bytesMax)
-        let next = self.collect(rows, into: &batch, bytesMax: bytesMax) ?? unread
+        let stepBytes = batch.isFull ? bytesMax : max(1, bytesMax - batch.eventBytes)
+        let (rows, unread) = self.readRows(for: batch, rowsMax: rowsMax, bytesMax: stepBytes)
+        let next = self.collect(rows, into: &batch, bytesMax: stepBytes) ?? unread
         batch.steps += 1
         let hasRoom =
-            !batch.isResumed && batch.eventBytes < bytesMax && batch.steps < CatchUpBatch.stepsMax
+            !batch.isFull && batch.eventBytes < bytesMax && batch.steps < CatchUpBatch.stepsMax
         if let next, hasRoom || next.main <= batch.openRevision {
-            (batch.cursor, batch.isResumed) = (next, !hasRoom)
+            (batch.cursor, batch.isFull) = (next, !hasRoom)
             self.watches.batch = batch
         } else {
             self.finish(batch, next: next?.main ?? self.currentRevision + 1)
@@ -106,7 +107,7 @@ extension Keyspace {
             let (revision, isDeletion) = RevisionKey.decode(key)
             guard revision.main - 1 <= seen else { self.store.stop(missing: seen + 1) }
             seen = max(seen, revision.main)
-            let isBeyond = batch.isResumed && revision.main > batch.openRevision
+            let isBeyond = batch.isFull && revision.main > batch.openRevision
             guard work < rowsMax, bytes < bytesMax, !isBeyond else {
                 unread = revision
                 return false

@@ -30,8 +30,10 @@ struct Commits {
     /// Whether rows changed since the last batch was closed, and about how many did.
     var isDirty = false
     var changes = 0
-    /// The bytes of the entries that were applied since then, and of the rows that were compacted.
-    var bytes = 0
+    /// The bytes of surviving rows that the next commit rewrites for a compaction.
+    var rewrittenBytes = 0
+    /// What was applied since then, in bytes of entries.
+    private(set) var bytes = 0
     /// The same for the batch on its way.
     private var bytesOnItsWay = 0
     /// Whether the next commit is not to wait until it is due.
@@ -76,12 +78,20 @@ struct Commits {
 
     func isDue(at now: UInt64, _ options: borrowing ReplicaOptions) -> Bool {
         guard self.isDirty, !self.isOnItsWay else { return false }
-        return self.isWanted || now - self.tick >= options.commitTicks || self.isFull(options)
+        if self.isWanted || now - self.tick >= options.commitTicks { return true }
+        return self.changes >= options.commitChanges
+            || self.bytes + self.rewrittenBytes >= options.commitBytes
     }
 
-    /// Whether the open batch is large enough for a commit.
-    func isFull(_ options: borrowing ReplicaOptions) -> Bool {
-        self.changes >= options.commitChanges || self.bytes >= options.commitBytes
+    /// Whether a compaction may add to the open batch, or has to wait for the commit that is on its way.
+    ///
+    /// Deletions wait in memory. Their commit copies the neighbouring rows to new pages, and the old pages are
+    /// only reused later, so a large commit makes the file grow. The allowance rises with the clients' writes,
+    /// so that the compaction keeps up with them.
+    func hasRoomForCompaction(_ options: borrowing ReplicaOptions) -> Bool {
+        guard self.isOnItsWay else { return true }
+        return self.changes < options.commitChanges
+            && self.rewrittenBytes < options.commitBytes + 2 * self.bytes
     }
 
     /// Closes the open batch, and returns its number.
@@ -117,6 +127,7 @@ struct Commits {
         self.isDirty = false
         self.changes = 0
         self.bytes = 0
+        self.rewrittenBytes = 0
     }
 
     // Who waits.

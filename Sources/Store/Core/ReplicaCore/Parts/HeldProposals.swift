@@ -1,9 +1,10 @@
 import Raft
 
-/// The proposals that peers forwarded to this member while it had no leader.
+/// The proposals that peers forwarded, until Raft can take them.
 ///
-/// After a partition heals, delayed heartbeats make followers forward their waiting writes to a leader that
-/// has stepped down. Raft would drop them, whereas etcd passes them on to the next leader.
+/// A leader holds them until its next flush that proposes. Raft would drop them during a transfer of leadership,
+/// and on a member without a leader, whereas etcd passes those on to the next leader. The latter happens after a
+/// partition heals: delayed heartbeats make followers forward their writes to a leader that has stepped down.
 struct HeldProposals {
     private static let bytesMax = 16 << 20
 
@@ -11,10 +12,12 @@ struct HeldProposals {
     private var bytes = 0
 
     var isEmpty: Bool { self.messages.isEmpty }
+    var isFull: Bool { self.bytes >= Self.bytesMax }
+    var entryCount: Int { self.messages.reduce(0) { $0 + $1.message.entries.count } }
 
     /// Keeps a message until a tick, unless too much is held already.
     mutating func add(_ message: Message, until expiry: UInt64) {
-        guard self.bytes < Self.bytesMax else { return }
+        guard !self.isFull else { return }
         self.bytes += Self.size(of: message)
         self.messages.append((message, expiry))
     }

@@ -24,19 +24,19 @@ extension ReplicaCore {
                 !self.chores.ranges.areTouched(byCompactionAt: revision),
                 !self.keyspace.compactionWaitsForWatchers
             else { return }
-            // Deletions wait in memory. Their commit copies the neighbouring rows to new pages, and
-            // the old ones are only reused later, so a large commit would make the file grow.
-            guard !self.commits.isOnItsWay || !self.commits.isFull(self.options) else { return }
+            guard self.commits.hasRoomForCompaction(self.options) else { return }
             self.commits.isDirty = true
             let batchRest = self.options.compactionBatchRows - self.chores.compactionRows
             let rows = min(self.options.sliceRows, batchRest)
-            self.commits.changes += (rows + 1) / 2
-            let before = self.keyspace.counts.compactionBytes
+            let before = self.keyspace.counts
             let isDone = self.keyspace.compactStep(limit: rows, bytesMax: self.options.sliceBytes)
-            self.commits.bytes += self.keyspace.counts.compactionBytes &- before
+            let examined = self.keyspace.counts.examinedRows &- before.examinedRows
+            self.commits.changes += (examined + 1) / 2
+            self.commits.rewrittenBytes +=
+                self.keyspace.counts.rewrittenBytes &- before.rewrittenBytes
             guard isDone else {
-                self.chores.compactionRows += rows
-                if rows == batchRest {
+                self.chores.compactionRows += examined
+                if examined == batchRest {
                     self.chores.compactionRows = 0
                     self.chores.compactionResumes = self.now + self.options.compactionPauseTicks
                 }

@@ -86,9 +86,7 @@ extension ReplicaCore {
     func proposeQueue() {
         guard self.raft.leader != 0 else { return }
         self.proposals.noteOrphans(in: self.raft.term, at: self.now)
-        if !self.proposals.held.isEmpty {
-            for message in self.proposals.held.takeAll() { self.raft.step(message) }
-        }
+        self.proposeHeld()
         guard !self.proposals.queue.isEmpty else { return }
         defer { self.proposals.queuedBytes = self.proposals.queue.reduce(0) { $0 + $1.bytes } }
         var queue: [Proposal] = []
@@ -114,6 +112,12 @@ extension ReplicaCore {
             batch.removeAll(keepingCapacity: true)
             (first, bytes) = (place + 1, 0)
         }
+    }
+
+    func proposeHeld() {
+        guard !self.proposals.held.isEmpty, self.raft.leader != 0, self.raft.transferTarget == 0
+        else { return }
+        for message in self.proposals.held.takeAll() { self.raft.step(message) }
     }
 
     /// Gives up what was proposed to an earlier leader and did not outlive it.

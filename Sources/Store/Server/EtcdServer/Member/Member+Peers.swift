@@ -28,11 +28,7 @@ extension Member: PeerTransportDelegate {
         if self.founding != nil, self.holds(message) { return }
         self.beginTurn()
         if message.type == .app { self.counts.appendsReceived &+= 1 }
-        if message.type == .prop, self.core.isLeader {
-            self.gathered.forwarded.append(message)
-        } else {
-            self.core.receive(message)
-        }
+        self.core.receive(message)
         self.scheduleTurn()
     }
 

@@ -18,7 +18,7 @@ extension Member {
         self.repeater?.beginTurn(at: self.now)
         defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
-        let holdsWrites = self.holdsWrites()
+        let holdsWrites = self.postponeWritesIfGathering()
         self.core.flush(into: &self.effects, holdsWrites: holdsWrites) {
             self.pending.isRedirectable($0)
         }
@@ -216,7 +216,7 @@ extension Member {
         }
         guard isSynced else { return }
         self.counts.logSyncs.add(took)
-        self.gathered.policy.noteSync(took: took)
+        self.groupCommit.noteSync(took: took)
     }
 
     private func clean(_ batch: DiskBatch) {

@@ -38,7 +38,8 @@ final class Member {
     /// The one value that every flush fills again.
     var effects = Effects()
     var isTurnScheduled = false
-    var gathered = GatheredWrites()
+    var groupCommit = GroupCommit()
+    var hasGroupTimer = false
     /// Shares the loop among everything that produces output in steps.
     let pacer: LoopPacer
     /// Answers that come in pieces, by their tokens.

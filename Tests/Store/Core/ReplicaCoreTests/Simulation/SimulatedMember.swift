@@ -181,14 +181,19 @@ final class SimulatedMember {
         core.receive(message)
     }
 
+    private var hasHeldWrites = false
+
     /// Ends a turn; false when there was nothing to do.
-    func flush() -> Bool {
-        guard let core = self.core, !self.isPaused, core.wantsTurn || self.effects.hasMore else {
+    func flush(holdsWrites: Bool) -> Bool {
+        guard let core = self.core, !self.isPaused,
+            core.wantsTurn || self.effects.hasMore || self.hasHeldWrites
+        else {
             return false
         }
+        self.hasHeldWrites = holdsWrites && core.isLeader
         self.countTicksIfSleepy()
         let node = self.node
-        node.flush(core)
+        node.flush(core, holdsWrites: self.hasHeldWrites)
         if let commit = self.effects.commit {
             precondition(node.commit == nil, "two commits at a time")
             core.keyspace.store.seal()

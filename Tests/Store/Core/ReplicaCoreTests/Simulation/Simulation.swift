@@ -35,6 +35,8 @@ final class Simulation {
         var workMax = 6
         var retainedBytesMax = 256 << 20
         var redirects = false
+        /// A leader proposes in one of this many turns, as for a group commit.
+        var groupTurns = 1
         /// The bytes between snapshots, and those that stay behind one.
         var logBytes = 32 << 20
         var backlogBytesMax = 256 << 20
@@ -217,7 +219,7 @@ final class Simulation {
             if self.turn % 4 == 0 { member.tick() }
             let count = self.random.below(self.settings.workMax + 1)
             _ = try member.work(count, &self.random)
-            _ = member.flush()
+            _ = member.flush(holdsWrites: self.turn % self.settings.groupTurns != 0)
             try self.collect(member)
             self.answer(member)
         }
