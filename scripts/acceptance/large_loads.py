@@ -21,6 +21,8 @@ SLICE = 16_000
 # etcd 3.6's default. With the 100,000 of 3.5, etcd would keep the whole load in its Raft log.
 SNAPSHOT_COUNT = 10_000
 CATCH_UP_SECONDS_MAX = 900
+# Puts go on after the timed work, since a store may free a replaced file later.
+AFTERMATH_SECONDS = 3
 
 
 def call(member: Member, path: str, **request: object) -> Any:
@@ -82,7 +84,7 @@ def time_beside_puts(figures: Figures, member: Member, name: str, work: Callable
     slowest = 0.0
     with concurrent.futures.ThreadPoolExecutor() as pool:
         working = pool.submit(finish_work)
-        while not working.done():
+        while not working.done() or time.monotonic() < working.result() + AFTERMATH_SECONDS:
             has_succeeded = True
             try:
                 call(member, "kv/put", key="AA==")

@@ -1,6 +1,7 @@
 import CLMDB
 import Glibc
 import MVCC
+import Platform
 import Synchronization
 
 /// One open file of LMDB's.
@@ -58,11 +59,23 @@ final class LMDBEnvironment: @unchecked Sendable {
         mdb_reader_check(handle, nil)
     }
 
+    /// The last close of a replaced file frees its blocks, which takes about a second for each gigabyte.
+    ///
+    /// The last user is often the event loop, so a large file is closed on a thread of its own.
     deinit {
-        mdb_env_close(self.handle)
-        // Closing alone would leave the lock with a child that is being forked at this moment.
-        flock(self.file, LOCK_UN)
-        close(self.file)
+        nonisolated(unsafe) let handle = self.handle
+        let closeFile: @Sendable () -> Void = { [file = self.file] in
+            mdb_env_close(handle)
+            // Closing alone would leave the lock with a child that is being forked at this moment.
+            flock(file, LOCK_UN)
+            close(file)
+        }
+        var status = stat()
+        if fstat(self.file, &status) == 0, status.st_nlink == 0, status.st_size >= 8 << 20 {
+            DetachedThread.start(closeFile)
+        } else {
+            closeFile()
+        }
     }
 
     /// Keeps other processes, and other opens of this one, away from the file.
