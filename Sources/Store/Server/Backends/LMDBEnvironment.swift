@@ -61,21 +61,38 @@ final class LMDBEnvironment: @unchecked Sendable {
 
     /// The last close of a replaced file frees its blocks, which takes about a second for each gigabyte.
     ///
-    /// The last user is often the event loop, so a large file is closed on a thread of its own.
+    /// The last user is often the event loop, so a large file is freed on a thread of its own.
     deinit {
         nonisolated(unsafe) let handle = self.handle
-        let closeFile: @Sendable () -> Void = { [file = self.file] in
+        var status = stat()
+        guard fstat(self.file, &status) == 0, status.st_nlink == 0,
+            status.st_size > Self.freeingStepBytes
+        else {
             mdb_env_close(handle)
             // Closing alone would leave the lock with a child that is being forked at this moment.
-            flock(file, LOCK_UN)
-            close(file)
+            flock(self.file, LOCK_UN)
+            close(self.file)
+            return
         }
-        var status = stat()
-        if fstat(self.file, &status) == 0, status.st_nlink == 0, status.st_size >= 8 << 20 {
-            DetachedThread.start(closeFile)
-        } else {
-            closeFile()
+        DetachedThread.start { [file = self.file, size = status.st_size] in
+            mdb_env_close(handle)
+            Self.free(file, size: size)
         }
+    }
+
+    private static let freeingStepBytes = 16 << 20
+
+    /// Shrinks a deleted file in steps and closes it, so that the WAL's syncs wait for one step at most.
+    private static func free(_ file: Int32, size: Int) {
+        // Linux grants a write lease only if nobody else, such as a backup program, has the file open.
+        let setLease: Int32 = 1_024
+        if fcntl(file, setLease, F_WRLCK) == 0, fcntl(file, setLease, F_UNLCK) == 0 {
+            for rest in stride(from: size, to: 0, by: -Self.freeingStepBytes).dropFirst() {
+                ftruncate(file, rest)
+                usleep(10_000)
+            }
+        }
+        close(file)
     }
 
     /// Keeps other processes, and other opens of this one, away from the file.
