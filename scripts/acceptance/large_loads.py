@@ -22,7 +22,7 @@ SLICE = 16_000
 SNAPSHOT_COUNT = 10_000
 CATCH_UP_SECONDS_MAX = 900
 # Puts go on after the timed work, since a store may free a replaced file later.
-AFTERMATH_SECONDS = 6
+AFTERMATH_SECONDS = 15
 
 
 def call(member: Member, path: str, **request: object) -> Any:

@@ -80,10 +80,10 @@ extension Command {
             throw Failure(
                 "the backend takes \(sizes), so a write would exceed the quota of "
                     + "\(Spelling.size(quota)) and stop the writes of all members; raise the "
-                    + "member's quota, compact its history, or add --force"
+                    + "member's quota well above \(after) bytes, compact its history, or add --force"
             )
         }
-        Console.note("The backend takes \(sizes); the member's quota must be larger")
+        Console.note("The backend takes \(sizes)")
     }
 }
 
@@ -153,7 +153,7 @@ extension Option {
     fileprivate static let force = Option(
         "force",
         .boolean,
-        "Convert despite a failed check of the version or the quota. Not recommended."
+        "Convert despite a failed check of the version, the v2 data or the quota."
     )
     fileprivate static let quota = Option(
         "quota-backend-bytes",

@@ -80,7 +80,7 @@ final class LMDBEnvironment: @unchecked Sendable {
         }
     }
 
-    private static let freeingStepBytes = 16 << 20
+    private static let freeingStepBytes = 8 << 20
 
     /// Shrinks a deleted file in steps and closes it, so that the WAL's syncs wait for one step at most.
     private static func free(_ file: Int32, size: Int) {
@@ -89,7 +89,7 @@ final class LMDBEnvironment: @unchecked Sendable {
         if fcntl(file, setLease, F_WRLCK) == 0, fcntl(file, setLease, F_UNLCK) == 0 {
             for rest in stride(from: size, to: 0, by: -Self.freeingStepBytes).dropFirst() {
                 ftruncate(file, rest)
-                usleep(10_000)
+                usleep(25_000)
             }
         }
         close(file)

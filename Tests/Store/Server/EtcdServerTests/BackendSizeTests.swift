@@ -22,7 +22,7 @@ import Testing
         let revision = try #require(try await member.status().header?.revision)
         try await member.lines("compact \(revision) --physical")
         let status = try await member.status()
-        #expect(status.dbSize < 25_000_000 && status.dbSizeInUse < 16_000_000, "\(status)")
+        #expect(status.dbSize < 22_000_000 && status.dbSizeInUse < 16_000_000, "\(status)")
         withExtendedLifetime(fixture) {}
     }
 }

@@ -80,7 +80,13 @@ struct Commits {
         guard self.isDirty, !self.isOnItsWay else { return false }
         if self.isWanted || now - self.tick >= options.commitTicks { return true }
         return self.changes >= options.commitChanges
-            || self.bytes + self.rewrittenBytes >= options.commitBytes
+            || self.bytes >= options.commitBytes
+            || self.rewrittenBytes >= self.rewriteBytesMax(options)
+    }
+
+    /// How many bytes a compaction rewrites in one commit, at most: a small share of a small database.
+    func rewriteBytesMax(_ options: borrowing ReplicaOptions) -> Int {
+        min(options.commitBytes, max(64 << 10, self.size.all / 100))
     }
 
     /// Whether a compaction may add to the open batch, or has to wait for the commit that is on its way.
@@ -91,7 +97,7 @@ struct Commits {
     func hasRoomForCompaction(_ options: borrowing ReplicaOptions) -> Bool {
         guard self.isOnItsWay else { return true }
         return self.changes < options.commitChanges
-            && self.rewrittenBytes < options.commitBytes + 2 * self.bytes
+            && self.rewrittenBytes < self.rewriteBytesMax(options) + 2 * self.bytes
     }
 
     /// Closes the open batch, and returns its number.

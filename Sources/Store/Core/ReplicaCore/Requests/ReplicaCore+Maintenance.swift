@@ -28,8 +28,9 @@ extension ReplicaCore {
             self.commits.isDirty = true
             let batchRest = self.options.compactionBatchRows - self.chores.compactionRows
             let rows = min(self.options.sliceRows, batchRest)
+            let bytes = min(self.options.sliceBytes, self.commits.rewriteBytesMax(self.options))
             let before = self.keyspace.counts
-            let isDone = self.keyspace.compactStep(limit: rows, bytesMax: self.options.sliceBytes)
+            let isDone = self.keyspace.compactStep(limit: rows, bytesMax: bytes)
             let examined = self.keyspace.counts.examinedRows &- before.examinedRows
             self.commits.changes += (examined + 1) / 2
             self.commits.rewrittenBytes +=
