@@ -22,6 +22,8 @@ TIMEOUT = 60
 # The distance of a list of the past from the latest revision.
 PAST_REVISIONS = 100
 MEMORY_SAMPLES = 20
+# A member that uses less in a tenth of a second is at rest.
+IDLE_CPU_SECONDS = 0.003
 WATCHERS_PER_STREAM = 100
 # With users, etcd checks every key of a lease at each put, so larger leases would take minutes.
 KEYS_PER_LEASE_MAX = 100
@@ -257,17 +259,27 @@ class Run:
         """The members' CPU clocks, numbered as by clock_getcpuclockid."""
         return sum(time.clock_gettime(~member.pid << 3 | 2) for member in self.cluster.members)
 
+    def cpu_seconds_at_rest(self) -> float:
+        """Waits up to 5 s for background work, such as a new WAL segment, so that it counts for its own phase."""
+        seconds = self.cpu_seconds()
+        for _ in range(50):
+            time.sleep(0.1)
+            before, seconds = seconds, self.cpu_seconds()
+            if seconds - before < IDLE_CPU_SECONDS * self.load.members:
+                break
+        return seconds
+
     def measure(self, pool: concurrent.futures.Executor) -> dict[str, float]:
         if self.load.users:
             self.enable_users()
         before_fill = self.cpu_seconds()
         self.fill()
-        fill_seconds = self.cpu_seconds() - before_fill
+        fill_seconds = self.cpu_seconds_at_rest() - before_fill
         fresh_size = self.size()
         before_requests = self.cpu_seconds()
         self.received = []
         latencies = self.serve_requests(pool)
-        seconds = self.cpu_seconds() - before_requests
+        seconds = self.cpu_seconds_at_rest() - before_requests
         return {
             "fill CPU": fill_seconds, "CPU": seconds, "memory": self.heap, "fresh size": fresh_size, "size": self.size(),
             "p99": latencies[len(latencies) * 99 // 100], "received": sum(self.received),

@@ -41,6 +41,7 @@ package enum HTTPClient {
     ///   - tls: For a URL that asks for TLS.
     ///   - timeout: How long it may take altogether.
     ///   - loop: The loop that carries the connection.
+    ///   - idle: Connections to reuse.
     /// - Returns: The answer, whatever its status, or `HTTPError`.
     package static func post(
         _ url: MemberURL,
@@ -50,12 +51,13 @@ package enum HTTPClient {
         headers: [(name: String, value: String)] = [],
         tls: TLSContext? = nil,
         timeout: TimeAmount,
-        on loop: any EventLoop
+        on loop: any EventLoop,
+        reusing idle: IdleConnections? = nil
     ) -> EventLoopFuture<HTTPResponse> {
         var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: path)
         head.headers.add(name: "Content-Type", value: contentType)
         for (name, value) in headers { head.headers.add(name: name, value: value) }
-        return self.ask(url, head, body: body, tls, timeout, loop)
+        return self.ask(url, head, body: body, tls, timeout, loop, reusing: idle)
     }
 
     /// Puts the fields of a form, as the v2 API takes a key's value.

@@ -8,7 +8,8 @@ package struct IdleConnections: Sendable {
     private static let countMax = 32
 
     package let loop: any EventLoop
-    private let exchanges: NIOLoopBoundBox<[HTTPExchange]>
+    /// Nil after `close`.
+    private let exchanges: NIOLoopBoundBox<[HTTPExchange]?>
 
     package init(on loop: any EventLoop) {
         self.loop = loop
@@ -17,14 +18,21 @@ package struct IdleConnections: Sendable {
 
     /// Takes the most recently used connection that is still open.
     func take() -> HTTPExchange? {
-        while let exchange = self.exchanges.value.popLast() {
+        while let exchange = self.exchanges.value?.popLast() {
             if exchange.isIdle { return exchange }
         }
         return nil
     }
 
     func add(_ exchange: HTTPExchange) {
-        guard self.exchanges.value.count < Self.countMax else { return exchange.fail("finished") }
-        self.exchanges.value.append(exchange)
+        guard let count = self.exchanges.value?.count, count < Self.countMax else {
+            return exchange.fail("finished")
+        }
+        self.exchanges.value?.append(exchange)
+    }
+
+    /// Closes the idle connections, and those in use when their requests end.
+    package func close() {
+        for exchange in self.exchanges.value.take() ?? [] { exchange.fail("finished") }
     }
 }

@@ -114,6 +114,7 @@ extension Member {
         let (deadline, headers) = (errand.deadline, errand.headers)
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
         let loop = self.loop
+        let idle = self.reusableConnections(for: errand, to: leader)
         HTTPClient.first(of: self.urls(of: leader), on: loop) {
             [tls = self.configuration.peerTLS] url in
             let left = deadline - .now()
@@ -124,7 +125,8 @@ extension Member {
                 headers: headers,
                 tls: tls,
                 timeout: left,
-                on: loop
+                on: loop,
+                reusing: idle
             )
         }.hop(to: loop).whenComplete { result in
             let (member, errand) = bound.value
@@ -137,6 +139,19 @@ extension Member {
                 member.retry(errand)
             }
         }
+    }
+
+    /// Queries of a lease's TTL share connections, which saves a TLS handshake for each.
+    ///
+    /// The connections last a second, so that they neither die unnoticed nor keep the leader's descriptors.
+    private func reusableConnections(for errand: Errand, to leader: UInt64) -> IdleConnections? {
+        guard case .timeToLive = errand.request, !errand.isRepeated else { return nil }
+        if let idle = self.leaderConnections[leader] { return idle }
+        self.leaderConnections[leader] = IdleConnections(on: self.loop)
+        self.loop.assumeIsolated().scheduleTask(in: .seconds(1)) {
+            self.leaderConnections.removeValue(forKey: leader)?.close()
+        }
+        return self.leaderConnections[leader]
     }
 
     /// Asks the core again who leads, which may be this member by now.

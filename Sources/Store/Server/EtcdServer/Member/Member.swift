@@ -2,6 +2,7 @@ import Access
 import Backends
 import EtcdAPI
 import GRPCTransport
+import HTTP
 import MVCC
 import NIOCore
 import PeerTransport
@@ -87,6 +88,7 @@ final class Member {
     let forwardSlots: ForwardSlots
     /// Made by the first renewal for a leader.
     var renewals: RenewalForwarder?
+    var leaderConnections: [UInt64: IdleConnections] = [:]
     /// How many streams each peer is read from by.
     var readStreams: [UInt64: Int] = [:]
     /// The peers of whom the log has told that they take this member for removed.

@@ -63,16 +63,19 @@ import Testing
         await connection.close()
     }
 
-    @Test func `a renewal survives the silent death of the connection for batches`() async throws {
+    /// The relay drops a connection at its second request, so the test needs one that is reused.
+    @Test(arguments: [true, false])
+    func `renewals and queries of a TTL reuse a connection, and survive its death`(
+        renews: Bool
+    ) async throws {
         let fixture = try await ternd(2)
         let leader = try await EtcdMember.leader(of: fixture.members)
         let follower = try #require(fixture.members.first { $0.name != leader.name })
-        // Only batches reuse a connection.
         let relay = try await ForgetfulRelay.start(
             to: leader.peerPort,
             losing: "POST /leases",
             after: 1,
-            isSilent: true
+            isSilent: renews
         )
         let leaderID = String(try await leader.status().header?.memberID ?? 0, radix: 16)
         let detour = "--peer-urls=http://127.0.0.1:\(relay.port)"
@@ -81,8 +84,17 @@ import Testing
             try await $0.leaseGrant(LeaseGrantRequest(ttl: 600, id: 1))
         }
         let isLost = try await eventually {
-            let output = try await follower.etcdctl.run(["lease", "keep-alive", "--once", "1"])
-            #expect(output.contains("TTL(600)"))
+            if renews {
+                let output = try await follower.etcdctl.run(["lease", "keep-alive", "--once", "1"])
+                #expect(output.contains("TTL(600)"))
+            } else {
+                try await follower.asking { client in
+                    for _ in 0..<2 {
+                        let left = try await client.leaseTimeToLive(LeaseTimeToLiveRequest(id: 1))
+                        #expect(left.grantedTTL == 600)
+                    }
+                }
+            }
             return try await relay.forgotten != nil
         }
         #expect(isLost)
