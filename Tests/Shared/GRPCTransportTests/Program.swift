@@ -9,6 +9,7 @@ import TestSupport
 final class Program: Sendable {
     private let process: Mutex<Process>
     private let output = Mutex("")
+    private let isOutputComplete = Atomic(false)
     private let lifeline = Pipe()
 
     init(_ path: String, _ arguments: [String], separateErrors: Bool = false) throws {
@@ -22,7 +23,10 @@ final class Program: Sendable {
         self.process = Mutex(process)
         pipe.fileHandleForReading.readabilityHandler = { [weak self] handle in
             let data = handle.availableData
-            if data.isEmpty { handle.readabilityHandler = nil }
+            if data.isEmpty {
+                handle.readabilityHandler = nil
+                self?.isOutputComplete.store(true, ordering: .sequentiallyConsistent)
+            }
             self?.output.withLock { $0 += String(decoding: data, as: UTF8.self) }
         }
         try self.process.withLock { try $0.run() }
@@ -32,6 +36,12 @@ final class Program: Sendable {
 
     /// Everything printed so far.
     var text: String { self.output.withLock { $0 } }
+
+    /// Whether it has exited and all of its output was read, which can happen in either order.
+    private var hasEnded: Bool {
+        self.isOutputComplete.load(ordering: .sequentiallyConsistent)
+            && self.process.withLock { !$0.isRunning }
+    }
 
     var pid: Int32 { self.process.withLock { $0.processIdentifier } }
 
@@ -45,7 +55,7 @@ final class Program: Sendable {
     func line(_ prefix: String, within limit: Duration = .seconds(60)) async throws -> String {
         var found: String?
         _ = try await eventually(within: limit) {
-            let isRunning = self.process.withLock { $0.isRunning }
+            let isRunning = !self.hasEnded
             let text = self.text
             // The last line may be there in part.
             let end = isRunning ? text.lastIndex(of: "\n") ?? text.startIndex : text.endIndex
@@ -61,7 +71,7 @@ final class Program: Sendable {
         guard
             try await eventually(
                 within: limit,
-                { self.process.withLock { !$0.isRunning } }
+                { self.hasEnded }
             )
         else {
             self.kill()

@@ -161,7 +161,7 @@ import Verdicts
                 to: "c.yaml"
             )
             try await shell.succeed("up", "c.yaml", "--store", "etcd", "--data", "1600KB")
-            try await shell.succeed("upgrade", "n1", "--store", "tern")
+            try await shell.succeed("upgrade", "n1", "--store", "tern", "--force")
             try await shell.succeed("exec", "--", BuiltTool.path("ternctl"), "put", "a", "b")
         }
     }

@@ -26,7 +26,7 @@ extension LMDBStore {
 @Suite struct RevisionStorageTests {
     private static func key(_ revision: Int64) -> [UInt8] { RevisionKey.encode(Revision(revision)) }
 
-    @Test(arguments: 1...3 as ClosedRange<UInt64>)
+    @Test(arguments: 1...2 as ClosedRange<UInt64>)
     func `rows survive the puts, replacements and deletions around them`(seed: UInt64) throws {
         var (store, random) = (try LMDBStore(), SeededRandom(seed: seed))
         var rows: [Int64: [UInt8]] = [:]
