@@ -51,7 +51,11 @@ import Testing
         var outcome: Outcome?
         simulation.ask(writer, .put(PutRequest(key: [1], value: [2]))) { outcome = $0 }
         try #require(try simulation.run { simulation[leader].core?.writeCounts.waiting == 1 })
-        _ = try simulation.call(leader, .moveLeader(MoveLeaderRequest(targetID: successor)))
+        // The paused successor makes the transfer outlast the group.
+        simulation[successor].isPaused = true
+        simulation.ask(leader, .moveLeader(MoveLeaderRequest(targetID: successor))) { _ in }
+        try simulation.run(turns: settings.groupTurns + 1)
+        simulation[successor].isPaused = false
         try #require(try simulation.run { outcome != nil })
         try simulation.run(turns: 100)
         let found = try simulation.answer(
