@@ -1,17 +1,21 @@
-"""Runs loads on etcd and on ternd, and lists the worst ratios of ternd's cost to etcd's; lower is better.
+"""Runs loads on etcd and on ternd, and lists the ratios of ternd's cost to
+etcd's. Lower is better.
 
-A seed draws the sizes and the number of keys, range options, transactions, watchers and their lag, leases,
-connections, compactions, users and TLS. Both stores get the same keys, and then the same requests.
+A seed draws the sizes and the number of keys, range options, transactions,
+watchers and their lag, leases, connections, compactions, users and TLS. Both
+stores get the same keys, and then the same requests.
 
-    fill CPU, CPU       the members' CPU time for the initial keys, and for the requests and watchers
-    memory              the members' anonymous memory, at the highest of about 20 samples
-    fresh size, size    the backend's size after the initial keys, and at the end
-    p99                 the latency of the requests, which includes the time in the Python client
-    received            the bytes of the responses and events; far from 1, the stores did different work,
-                        as when a compaction has overtaken the watchers of one
+  fill CPU     the members' CPU time for the initial keys
+  CPU          the same for the requests and watchers
+  memory       the members' anonymous memory, at its highest sample
+  fresh size   the backend's size after the initial keys
+  size         the same at the end
+  p99          the requests' latency, including the time in the Python client
+  received     the bytes of the responses and events
 
-A load with a ratio above 1 runs twice more. The exit code is 1 if a median is above 1.1.
-The last two columns have no limit.
+A load with a ratio above 1 runs twice more. The exit code is 1 if a median of
+CPU time, memory or size is above 1.1, or if ternd sent less than 0.9 of etcd's
+bytes, because it then did less work.
 """
 import argparse
 import re
@@ -24,6 +28,7 @@ from drawn_loads import Load
 from load_run import measure
 
 RATIO_MAX = 1.1
+RECEIVED_MIN = 0.9
 COLUMNS = ("fill CPU", "CPU", "memory", "fresh size", "size", "p99", "received")
 # The client shares the machine with the members, so the latency is too noisy for a limit.
 LIMITED = COLUMNS[:-2]
@@ -78,6 +83,8 @@ def main() -> None:
         load, ratios = max(results, key=lambda result: result[1][column])
         median = statistics.median(ratios[column] for _, ratios in results)
         print(f"\n{column}: median {median:.2f}, worst {ratios[column]:.2f} with {load.name}\n  {load}")
+    if unequal := [load.name for load, ratios in results if ratios["received"] < RECEIVED_MIN]:
+        refuse(f"ternd sent far fewer bytes than etcd, so these ratios are invalid: {', '.join(unequal)}", 1)
     if behind := [f"{load.name} ({', '.join(excessive(ratios))})" for load, ratios in results if excessive(ratios)]:
         refuse(f"ratios above {RATIO_MAX}: {'; '.join(behind)}", 1)
 

@@ -84,7 +84,7 @@ final class LMDBEnvironment: @unchecked Sendable {
 
     /// Shrinks a deleted file in steps and closes it, so that the WAL's syncs wait for one step at most.
     private static func free(_ file: Int32, size: Int) {
-        // Linux grants a write lease only if nobody else, such as a backup program, has the file open.
+        // F_SETLEASE fails if another program, such as a backup tool, has the file open.
         let setLease: Int32 = 1_024
         if fcntl(file, setLease, F_WRLCK) == 0, fcntl(file, setLease, F_UNLCK) == 0 {
             for rest in stride(from: size, to: 0, by: -Self.freeingStepBytes).dropFirst() {
