@@ -509,7 +509,7 @@ let package = Package(
             "Store/Server/PeerTransportTests",
             ["Basics", "HTTP", "PeerTransport", "Platform", "Raft", "StoreBasics", nioHTTP] + nio
         ),
-        tests("Shared/GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
+        tests("Shared/GRPCTransportTests", ["Basics", "GRPCTransport", "Platform"] + nio),
         tests(
             "Client/EtcdClientTests",
             ["Basics", "EtcdAPI", "EtcdClient", "GRPCTransport"] + nio

@@ -267,7 +267,7 @@ extension `The gRPC transport` {
             try Data(RawFrame.message([UInt8](repeating: 7, count: 278))).write(
                 to: URL(fileURLWithPath: body)
             )
-            let load = try Program(
+            let load = try await Program(
                 try Peers.tool("h2load"),
                 [
                     "-n", "20000", "-c", "10", "-m", "100", "-t", "1", "-d", body,
@@ -285,7 +285,7 @@ extension `The gRPC transport` {
             let directory = try TemporaryDirectory()
             let body = "\(directory.path)/body"
             try Data(RawFrame.message(Array("hello".utf8))).write(to: URL(fileURLWithPath: body))
-            let client = try Program(
+            let client = try await Program(
                 try Peers.tool("nghttp"),
                 [
                     "-v", "-d", body, "-H", "content-type: application/grpc", "-H", "te: trailers",

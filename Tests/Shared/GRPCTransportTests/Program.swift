@@ -1,61 +1,42 @@
 import Foundation
-import Synchronization
+import Platform
 import TestSupport
 
-/// A program another test peer is: its output by line, its end, and its end with this process.
+/// A program that acts as the peer in a test. It does not outlive the test process.
 ///
-/// Its standard input is a pipe that nobody writes to. Servers among these programs leave when it
-/// closes, so that none outlives a test run that crashed.
+/// Its output goes to a file, which is complete as soon as the program has exited. Do not use a
+/// pipe with `readabilityHandler`: on Linux, the handler sometimes misses the end of the pipe.
 final class Program: Sendable {
-    private let process: Mutex<Process>
-    private let output = Mutex("")
-    private let isOutputComplete = Atomic(false)
-    private let lifeline = Pipe()
+    private let process: ChildProcess
+    private let directory: TemporaryDirectory
 
-    init(_ path: String, _ arguments: [String], separateErrors: Bool = false) throws {
-        let process = Process()
-        process.executableURL = URL(fileURLWithPath: path)
-        process.arguments = arguments
-        process.standardInput = self.lifeline
-        let pipe = Pipe()
-        process.standardOutput = pipe
-        process.standardError = separateErrors ? FileHandle.nullDevice : pipe
-        self.process = Mutex(process)
-        pipe.fileHandleForReading.readabilityHandler = { [weak self] handle in
-            let data = handle.availableData
-            if data.isEmpty {
-                handle.readabilityHandler = nil
-                self?.isOutputComplete.store(true, ordering: .sequentiallyConsistent)
-            }
-            self?.output.withLock { $0 += String(decoding: data, as: UTF8.self) }
-        }
-        try self.process.withLock { try $0.run() }
+    init(_ path: String, _ arguments: [String]) async throws {
+        self.directory = try TemporaryDirectory()
+        let file = URL(fileURLWithPath: "\(self.directory.path)/output")
+        try Data().write(to: file)
+        let output = try FileHandle(forWritingTo: file)
+        defer { try? output.close() }
+        var plan = ProcessPlan(path, arguments)
+        plan.standardOutput = .descriptor(output.fileDescriptor)
+        plan.standardError = plan.standardOutput
+        self.process = try await ChildProcess.start(plan)
     }
 
     deinit { self.kill() }
 
     /// Everything printed so far.
-    var text: String { self.output.withLock { $0 } }
-
-    /// Whether it has exited and all of its output was read, which can happen in either order.
-    private var hasEnded: Bool {
-        self.isOutputComplete.load(ordering: .sequentiallyConsistent)
-            && self.process.withLock { !$0.isRunning }
+    var text: String {
+        let output = FileManager.default.contents(atPath: "\(self.directory.path)/output")
+        return String(decoding: output ?? Data(), as: UTF8.self)
     }
 
-    var pid: Int32 { self.process.withLock { $0.processIdentifier } }
-
-    func kill() {
-        self.process.withLock { process in
-            if process.isRunning { Foundation.kill(process.processIdentifier, SIGKILL) }
-        }
-    }
+    func kill() { self.process.signal(SIGKILL) }
 
     /// Waits for a line that starts with `prefix` and returns what follows it.
     func line(_ prefix: String, within limit: Duration = .seconds(60)) async throws -> String {
         var found: String?
         _ = try await eventually(within: limit) {
-            let isRunning = !self.hasEnded
+            let isRunning = self.process.exitStatus == nil
             let text = self.text
             // The last line may be there in part.
             let end = isRunning ? text.lastIndex(of: "\n") ?? text.startIndex : text.endIndex
@@ -68,16 +49,14 @@ final class Program: Sendable {
     }
 
     func exitStatus(within limit: Duration = .seconds(60)) async throws -> Int32 {
-        guard
-            try await eventually(
-                within: limit,
-                { self.hasEnded }
-            )
-        else {
+        _ = try await eventually(within: limit) { self.process.exitStatus != nil }
+        switch self.process.exitStatus {
+        case .exited(let status): return status
+        case .signaled(let number): throw ProgramError("ended by signal \(number): \(self.text)")
+        case nil:
             self.kill()
             throw ProgramError("still running after \(limit): \(self.text)")
         }
-        return self.process.withLock { $0.terminationStatus }
     }
 }
 

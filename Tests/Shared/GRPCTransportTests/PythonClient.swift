@@ -3,7 +3,7 @@ import TestSupport
 /// A grpc-core client in a process of its own: runs one scenario and exits with 0 if it went well.
 enum PythonClient {
     static func run(_ scenario: String, port: Int) async throws -> String {
-        let program = try Program(
+        let program = try await Program(
             try Peers.python(),
             ["-u", "-c", Self.script, "\(port)", scenario]
         )

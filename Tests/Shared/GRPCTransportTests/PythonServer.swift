@@ -6,7 +6,7 @@ struct PythonServer {
     let port: Int
 
     static func start() async throws -> PythonServer {
-        let program = try Program(try Peers.python(), ["-u", "-c", Self.script])
+        let program = try await Program(try Peers.python(), ["-u", "-c", Self.script])
         let port = try await program.line("port ")
         guard let port = Int(port) else { throw ProgramError("not a port: \(port)") }
         return PythonServer(program: program, port: port)
@@ -14,7 +14,7 @@ struct PythonServer {
 
     /// Byte handlers for every kind of call, without any compiled proto.
     private static let script = #"""
-        import os, sys, threading, time
+        import threading, time
         from concurrent import futures
         import grpc
 
@@ -79,7 +79,6 @@ struct PythonServer {
         port = server.add_insecure_port("127.0.0.1:0")
         server.start()
         print("port", port, flush=True)
-        sys.stdin.read()
-        os._exit(0)
+        server.wait_for_termination()
         """#
 }
