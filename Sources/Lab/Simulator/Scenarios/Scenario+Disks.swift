@@ -82,6 +82,11 @@ extension Scenario {
             let stage = Stage([.writing, .writing, .writing], seed: seed) { options in
                 options.backlogBytesMax = 2_048
             }
+            // Some members crash during their first start, and return seconds later.
+            for _ in 0..<30 {
+                stage.run(for: Stage.second)
+                if stage.world.nodes.allSatisfy(\.isAwake) { break }
+            }
             let follower = (stage.waitForLeader() + 1) % 3
             // A leader sends only one message at a time until the follower has acknowledged one.
             stage.run(for: Stage.second)
