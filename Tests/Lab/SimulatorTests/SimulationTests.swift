@@ -59,6 +59,21 @@ import Workloads
         #expect(operations.count { $0.outcome == .ok } > operations.count - 20)
     }
 
+    @Test func `a group commit delays writes briefly`() {
+        func meanLatency(groupsWrites: Bool) -> Int64 {
+            var options = SwarmOptions(calm: 1)
+            options.groupsWrites = groupsWrites
+            options.faultPhase = 8_000_000_000
+            options.operations = 600
+            let result = Simulation.run(options)
+            #expect(result.violation == nil)
+            let afterElection = result.history.operations.filter { $0.call > 3_000_000_000 }
+            return afterElection.reduce(0) { $0 + $1.ret - $1.call } / Int64(afterElection.count)
+        }
+        let delay = meanLatency(groupsWrites: true) - meanLatency(groupsWrites: false)
+        #expect((200_000...2_000_000).contains(delay))
+    }
+
     @Test(arguments: 3...7)
     func `in a ring every simulated member keeps a majority`(_ count: Int) throws {
         var options = SwarmOptions(calm: 5)

@@ -28,6 +28,7 @@ extension SwarmOptions {
         self.drawSlowLink(&random)
         self.redirects = seed % 3 == 2
         self.isRestored = seed % 5 == 1
+        self.groupsWrites = seed % 7 > 4
         if seed % 4 == 0, self.contains(.hazard(.stalledDisk)) { self.backlogBytesMax = 8_192 }
     }
 

@@ -57,6 +57,7 @@ extension SwarmOptions {
         if self.workload.kind == .users {
             fields.append(("authentication", self.usesTokens ? "tokens" : "certificates"))
         }
+        if self.groupsWrites { fields.append(("group commit", "true")) }
         if self.redirects { fields.append(("redirects", "true")) }
         if self.isRestored { fields.append(("restored", "true")) }
         if let limit = self.backlogBytesMax { fields.append(("backlog limit", "\(limit) bytes")) }

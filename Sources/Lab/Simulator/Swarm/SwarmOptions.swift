@@ -31,6 +31,8 @@ package struct SwarmOptions: Sendable {
     package var isRestored = false
     /// A low limit for the entries that wait for a member's disk, which the workload can reach; nil for none.
     package var backlogBytesMax: Int?
+    /// Whether leaders hold writes for a group commit.
+    package var groupsWrites = false
 
     // The clients.
     package var workload = WorkloadOptions()

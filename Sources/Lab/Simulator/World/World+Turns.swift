@@ -30,7 +30,7 @@ extension World {
         guard let node = self.awake(place, life, event), let core = node.core else { return }
         node.isTurnPlanned = false
         node.toldUnreachable.removeAll(keepingCapacity: true)
-        node.flush(core)
+        node.flush(core, holdsWrites: self.postponeWritesAtRandom(node, core))
         node.noteCompaction(core)
         if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
         if let finding = self.voteCheck.observeLog(
@@ -52,6 +52,18 @@ extension World {
         guard node.life == life, let core = node.core else { return }
         self.checkRenewals(node, core)
         if node.effects.hasMore || core.wantsTurn { self.planTurn(node) }
+    }
+
+    /// Whether a leader holds its writes for a group commit; if so, a later turn is planned.
+    ///
+    /// `GroupCommit` would seldom hold one, because simulated clients write too slowly.
+    private func postponeWritesAtRandom(_ node: Node, _ core: ReplicaCore<MemoryBackend>) -> Bool {
+        guard self.options.groupsWrites, core.isLeader, core.writeCounts.waiting > 0,
+            self.random.chance(0.5)
+        else { return false }
+        let deadline = self.now + 1_000 + self.random.upTo(3_000_000)
+        self.queue.push(.turn(Int32(node.place), life: node.life), at: deadline)
+        return true
     }
 
     /// Carries out a turn's effects; the node may die between any two of them.
