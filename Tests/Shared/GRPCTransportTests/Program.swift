@@ -2,7 +2,7 @@ import Foundation
 import Platform
 import TestSupport
 
-/// A program that acts as the peer in a test. It does not outlive the test process.
+/// A program that acts as the peer in a test, and does not outlive the test process.
 ///
 /// Its output goes to a file, which is complete as soon as the program has exited. Do not use a
 /// pipe with `readabilityHandler`: on Linux, the handler sometimes misses the end of the pipe.
