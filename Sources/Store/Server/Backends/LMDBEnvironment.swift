@@ -82,7 +82,7 @@ final class LMDBEnvironment: @unchecked Sendable {
 
     private static let freeingStepBytes = 8 << 20
 
-    /// Shrinks a deleted file in steps and closes it, so that the WAL's syncs wait for one step at most.
+    /// Shrinks a deleted file in steps and closes it; the pauses leave the disk to the WAL's syncs.
     private static func free(_ file: Int32, size: Int) {
         // F_SETLEASE fails if another program, such as a backup tool, has the file open.
         let setLease: Int32 = 1_024
