@@ -595,3 +595,18 @@ let package = Package(
         tests("Lab/Runner/ternTests", ["LabPlatform", "Platform"], exclude: ["Seeds"]),
     ]
 )
+
+// The package manager links all tests into one program. `scripts/test AREA` therefore names its targets
+// in TERN_TARGETS, and the package then has only these and their dependencies.
+let selection = Context.environment["TERN_TARGETS"]?.split(separator: " ").map(String.init) ?? []
+if !selection.isEmpty {
+    var pending = selection
+    var needed: Set<String> = []
+    while let next = pending.popLast() {
+        guard needed.insert(next).inserted else { continue }
+        let dependencies = package.targets.first { $0.name == next }?.dependencies ?? []
+        for case .byNameItem(let dependency, _) in dependencies { pending.append(dependency) }
+    }
+    package.targets.removeAll { !needed.contains($0.name) }
+    package.products.removeAll { !selection.contains($0.name) }
+}
