@@ -25,16 +25,30 @@ import Testing
         try await Shell.use { shell in
             let steps = (0..<4).map { "- {at: \(100 + $0)ms, fault: kill n1, for: 1ms}\n" }
             try shell.write(
-                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 5s\n"
+                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 10s\n"
                     + "rate: 20\ncanary: false\nschedule:\n" + steps.joined(),
                 to: "try.yaml"
             )
             let run = try await shell.tern("run", "try.yaml", "--store", "tern")
             let said = run.output + run.errors
-            // On a busy machine the four restarts can take all of the load's time.
-            let isSlow = said.contains("The test harness delayed") || said.contains("succeeded")
-            #expect(run.status == 0 || run.status == 2 && isSlow, "\(said)")
+            #expect(run.status == 0, "\(said)")
             #expect(!said.contains("could not be injected") && !said.contains("did not"), "\(said)")
+        }
+    }
+
+    /// A member that is slow to start can be the cause, so the reason is not `harnessDelay`.
+    @Test func `a fault that an earlier one pushes past the load is not injected`() async throws {
+        try await Shell.use { shell in
+            let steps = (0..<9).map { "- {at: \(1_990 + $0)ms, fault: kill n1, for: 1ms}\n" }
+            try shell.write(
+                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 2s\n"
+                    + "rate: 50\ncanary: false\nschedule:\n" + steps.joined(),
+                to: "try.yaml"
+            )
+            let run = try await shell.tern("run", "try.yaml", "--store", "tern", "-o", "json")
+            #expect(run.status == 2, "\(run.output)\(run.errors)")
+            #expect(run.output.contains("because earlier faults overran"))
+            #expect(run.output.contains(#""faultNotInjected""#))
         }
     }
 }

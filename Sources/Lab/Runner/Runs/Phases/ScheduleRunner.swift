@@ -202,11 +202,11 @@ final class ScheduleRunner: Sendable {
             self.skip(step, because: "the load ended first")
             return false
         }
+        // This is no harness delay: a member that hangs at its start also makes a fault overrun.
         self.session.doubt(
-            .harnessDelay,
-            "The test harness delayed the fault \"\(step.fault)\" at"
-                + " \(SpanText.print(step.at)) past the end of the load, because earlier faults"
-                + " overran."
+            .faultNotInjected,
+            "The load ended before the fault \"\(step.fault)\" at \(SpanText.print(step.at)),"
+                + " because earlier faults overran."
         )
         return false
     }
