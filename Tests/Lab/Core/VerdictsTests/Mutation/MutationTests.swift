@@ -39,6 +39,14 @@ import Verdicts
         }
     }
 
+    /// A mutant that was drawn, in a form that another task can check.
+    private struct Choice {
+        /// The history's name and the mutant's kind.
+        var kind: String
+        var line: Int
+        var edits: [Int: [JSONValue]]
+    }
+
     private static let samples = Result { try SampleHistory.all() }
     private static let rounds = ProcessInfo.processInfo.environment["TERN_MUTANTS"].flatMap {
         Int($0)
@@ -71,25 +79,27 @@ import Verdicts
         }
         #expect(groups.count > 1_000)
         var random = SeededRandom(seed: UInt64(Self.rounds ?? 0))
-        for (_, var candidates) in groups.sorted(by: { $0.key < $1.key }) {
-            for _ in 0..<min(Self.rounds ?? 1, candidates.count) {
-                let (index, mutant) = candidates.remove(at: random.below(candidates.count))
-                try Self.check(mutant, of: samples[index], survivors)
+        try await withThrowingDiscardingTaskGroup { tasks in
+            for (kind, var candidates) in groups.sorted(by: { $0.key < $1.key }) {
+                for _ in 0..<min(Self.rounds ?? 1, candidates.count) {
+                    let (index, mutant) = candidates.remove(at: random.below(candidates.count))
+                    let choice = Choice(kind: kind, line: mutant.line, edits: mutant.edits())
+                    tasks.addTask { try Self.check(choice, of: samples[index], survivors) }
+                }
             }
-            await Task.yield()
         }
     }
 
     private static func check(
-        _ mutant: Mutator.Mutant,
+        _ mutant: Choice,
         of sample: SampleHistory,
         _ survivors: [Survivor]
     ) throws {
-        let kind = "\(sample.name) \(mutant.kind)"
+        let kind = mutant.kind
         let group = survivors.first { $0.matches(kind) }?.group
         // Either verdict can be right for these, so only the long run tries them, for crashes.
         if group == .possible || group == .blind, Self.rounds == nil { return }
-        let judgement = try sample.judgement(replacing: mutant.edits())
+        let judgement = try sample.judgement(replacing: mutant.edits)
         let status = judgement?.status ?? .violated
         let place = "\(kind), line \(mutant.line + 1)"
         if group == .legal, status == .violated {
