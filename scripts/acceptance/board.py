@@ -3,6 +3,7 @@
     board.py TERN [--store etcd|tern] [--pictures DIRECTORY] [CHECK...]
 
 Without a check it runs all of them but `readme`. The test suite runs `story`, `guards`, `successor` and `witness`.
+It exits with 2 if a run that should hold is Inconclusive, and keeps that run beside the pictures.
 """
 import argparse
 import contextlib
@@ -12,13 +13,15 @@ import pathlib
 import pty
 import re
 import select
+import shutil
 import signal
 import socket
+import sys
 import tempfile
 import time
 from collections.abc import Callable
 
-from board_lab import Board, Lab, append, eventually
+from board_lab import Board, InconclusiveRun, Lab, append, eventually
 from chromium import PATIENCE, Chromium
 
 
@@ -351,8 +354,12 @@ def check_witness(lab: Lab) -> None:
     rest = 'workload: {reads: serializable, keys: 2}\nclientPinning: [n1, n2]\nduration: 60s\n'
     page = Chromium(lab.directory / "profile")
     lab.cleanup.callback(page.close)
-    board = lab.board(f"run {write_experiment(lab, 'three', rest)} --board")
+    # The first stale read ends the run, so a program holds the load back until the page is connected.
+    (lab.directory / "gate.sh").write_text("until [ -e connected ]; do sleep 0.1; done; echo open; exec sleep 600\n")
+    board = lab.board(f"run {write_experiment(lab, 'three', rest)} --board --ready open -- sh gate.sh")
     page.open(board.url)
+    page.read("#name", "setup")
+    (lab.directory / "connected").touch()
     board.state(lambda state: state["phase"] != "setup")
     # A stale read may end the load even before the partition.
     board.post("command", ["isolate", "n1"])
@@ -392,7 +399,7 @@ def check_clusters(lab: Lab) -> None:
         lab.tern("down -v")
     board = lab.board(f"run {write_experiment(lab, 'netns', 'duration: 5s')} --board")
     board.state(lambda state: state.get("writes", {}).get("title") == "Writes work")
-    board.expect_exit(0, 2)
+    board.expect_exit(0)
 
 
 def stage(lab: Lab, members: int) -> Chromium:
@@ -491,7 +498,12 @@ def main() -> None:
         start = time.monotonic()
         with contextlib.ExitStack() as cleanup:
             directory = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="board-", ignore_cleanup_errors=True))
-            CHECKS[name](Lab(arguments.tern, arguments.store, pathlib.Path(directory), arguments.pictures, cleanup))
+            try:
+                CHECKS[name](Lab(arguments.tern, arguments.store, pathlib.Path(directory), arguments.pictures, cleanup))
+            except InconclusiveRun as error:
+                kept = shutil.copytree(f"{directory}/.tern/runs/latest", arguments.pictures / name, dirs_exist_ok=True)
+                print(f"{error}board: a run of {name} was Inconclusive; its files are in {kept}", file=sys.stderr)
+                sys.exit(2)
         print(f"board: {name} passed on {arguments.store} in {time.monotonic() - start:.0f} s", flush=True)
 
 

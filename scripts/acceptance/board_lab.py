@@ -15,6 +15,10 @@ from typing import Any
 from chromium import PATIENCE, Chromium
 
 
+class InconclusiveRun(Exception):
+    """The latest run should hold, but has no verdict; the text is its output."""
+
+
 def eventually(condition: Callable[[], Any], subject: str) -> Any:
     deadline = time.monotonic() + PATIENCE
     while not (value := condition()):
@@ -132,9 +136,7 @@ class Lab:
         return pathlib.Path(next(each["logPath"] for each in members if each["process"]["member"] == member))
 
     def expect_holds(self, file: str) -> None:
-        """A run that a busy machine has delayed proves nothing, and is repeated."""
-        for _ in range(3):
-            result = self.run(f"run {file}")
-            if result.returncode != 2 or "harness" not in result.stdout:
-                break
+        result = self.run(f"run {file}")
+        if result.returncode == 2:
+            raise InconclusiveRun(result.stdout)
         assert result.returncode == 0, f"{(self.directory / file).read_text()}{result.stdout}{result.stderr}"

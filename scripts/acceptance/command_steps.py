@@ -15,6 +15,8 @@ class Step:
     before: str = ""
     # A script that is repeated until it succeeds; the command then gets SIGINT. Its output is in the file `out`.
     until: str = ""
+    # The directory of its run, if that may end with 2 because the lab was late.
+    run: str = ""
     # Negative for a signal.
     statuses: tuple[int, ...] = (0,)
 
@@ -125,10 +127,10 @@ TERN = below(
     "expire-cert: n1", "heal: --all", "rotate-cert: @all", "force-new-cluster: n1", "down: --volumes",
     Step("full-quota", before="echo ETCD_QUOTA_BACKEND_BYTES=4000000 >etcd.env && tern import etcd.env >small.yaml"
                               " && tern up small.yaml --store tern"), "down: --volumes",
-    Step("explore", "--store tern --seeds 1 --shrink-for 0s --replays 0 --out search", statuses=(0, 2)),
+    Step("explore", "--store tern --seeds 1 --shrink-for 0s --replays 0 --out search", run="search/runs/001"),
     Step("lossy", "n1 n2 20%", before="tern up netns --store tern"), "down: --volumes",
-    # On a busy machine a run is inconclusive.
-    Step("run", "quick --store tern --board", statuses=(0, 2)), "ls", Step("check", ".tern/runs/latest", statuses=(0, 2)),
+    Step("run", "quick --store tern --board", run=".tern/runs/latest"),
+    "ls", Step("check", ".tern/runs/latest", run=".tern/runs/latest"),
     "report: latest", "sim: --seeds 2 --first 8 --seconds 2 --operations 100",
     # The seed does not fail.
     Step("sim shrink", "--seed 8 --seconds 2 --operations 100", statuses=(1,)),

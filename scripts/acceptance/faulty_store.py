@@ -60,7 +60,9 @@ def check(trial: Trial, proxy: Proxy, verdict: dict[str, Any]) -> None:
     is_caught = trial.expectation in unmet and trial.reason in unmet[trial.expectation]
     if not (is_caught if trial.expectation else not unmet):
         raise AcceptanceError(f"the unmet expectations are {unmet}")
-    if isinstance(proxy, Hanging) and not any("harness delayed" in doubt for doubt in verdict["undecided"]):
+    if not trial.expectation and set(verdict["undecidedReasons"]) - {"harnessDelay"}:
+        raise AcceptanceError(verdict["sentence"])
+    if isinstance(proxy, Hanging) and "harnessDelay" not in verdict["undecidedReasons"]:
         outage = max(verdict["writeOutages"], key=lambda one: one["length"])
         length, known = outage["length"] / 1e9, proxy.longest_gap()
         print(f"  the proxy acknowledged no put for {known:.3f} s, and the lab reports {length:.3f} s")
