@@ -4,9 +4,26 @@ import TestSupport
 import Testing
 
 @Suite struct AssessmentPageTests {
-    /// Its 54 clients need an otherwise idle machine.
-    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
-    func `the commands of the page end in a report of every event`() async throws {
+    private struct Verdict: Decodable {
+        struct Answer: Decodable {
+            var question: String
+            var isTested: Bool
+        }
+
+        var answers: [Answer]
+    }
+
+    /// The shipped assessment, with a load that leaves room for other tests unless the run is thorough.
+    private static func experiment() throws -> String {
+        let shipped = try Files.readText(
+            "\(BuiltTool.repository())/clusters/experiments/assess.yaml"
+        )
+        let light = shipped.replacing(/clients: \d+/, with: "clients: 6")
+            .replacing(/rate: \d+/, with: "rate: 15")
+        return (TestMachine.isThorough ? shipped : light) + "canary: false\n"
+    }
+
+    @Test func `the commands of the page end in a report of every event`() async throws {
         let page = try Files.readText("\(BuiltTool.repository())/docs/lab/assessment.md")
         let blocks = page.components(separatedBy: "```").filter { $0.hasPrefix("sh\n") }.map {
             $0.dropFirst(3)
@@ -14,11 +31,7 @@ import Testing
         try await Shell.use { shell in
             var environment = shell.environment
             environment["PATH"] = Files.parent(of: try BuiltTool.path("tern")) + ":/usr/bin:/bin"
-            // Beside 54 clients, the canary would starve a busy machine.
-            let assess = try Files.readText(
-                "\(BuiltTool.repository())/clusters/experiments/assess.yaml"
-            )
-            try shell.write(assess + "canary: false\n", to: "assess.yaml")
+            try shell.write(Self.experiment(), to: "assess.yaml")
             // The shortest timing that the election timeout allows.
             let script = blocks.joined().replacing(
                 "tern run assess",
@@ -32,13 +45,22 @@ import Testing
                 directory: shell.scratch.path,
                 limit: .seconds(600)
             )
-            #expect(result.status == 0, "\(result.output)\(result.errors)")
-            let report = try Files.readText("\(shell.scratch.path)/.tern/runs/latest/report.html")
-            for words in [
-                "kill @zone:c", "restart n3", "replace @follower", "restore backup.db",
-                "a snapshot of",
-                "Assessment of prod. Nothing needs changing.", "not even a power loss",
-            ] { #expect(report.contains(words), "\(words)") }
+            try #require(result.status == 0, "\(result.output)\(result.errors)")
+            let run = "\(shell.scratch.path)/.tern/runs/latest"
+            let report = try Files.readText("\(run)/report.html")
+            let missing = [
+                "Zone c is lost", "restart n3", "replace @follower", "restore backup.db",
+                "a snapshot of", "Assessment of prod.", "Nothing needs changing.",
+                "not even a power loss",
+            ].filter { !report.contains($0) }
+            #expect(missing == [], "\(result.output)")
+            let json = Data(try Files.read("\(run)/verdict.json"))
+            let answers = try JSONDecoder().decode(Verdict.self, from: json).answers
+            #expect(
+                answers.filter(\.isTested).map(\.question) == [
+                    "data", "failures", "maintenance", "restore", "disk",
+                ]
+            )
         }
     }
 }
