@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 package import Platform
 
 package struct ToolResult: Sendable {
@@ -49,6 +49,9 @@ package enum BuiltTool {
         )
     }
 
+    /// Runs a program and waits for it, or kills it after `limit`.
+    ///
+    /// - Throws: `LateRun` if it ends as Inconclusive only because the lab was late.
     package static func run(
         _ executable: String,
         _ arguments: [String],
@@ -67,6 +70,7 @@ package enum BuiltTool {
         )
         plan.standardOutput = .descriptor(output)
         plan.standardError = .descriptor(errors)
+        let start = Date()
         let child = try await ChildProcess.start(plan)
         close(output)
         close(errors)
@@ -76,6 +80,9 @@ package enum BuiltTool {
         }
         let exit = await child.wait()
         watchdog.cancel()
+        if exit == .exited(2), let directory, let late = LateRun(below: directory, since: start) {
+            throw late
+        }
         return ToolResult(
             exit: exit,
             output: try Files.readText("\(scratch.path)/output"),

@@ -12,12 +12,20 @@ package struct Shell: Sendable {
         let shell = try Shell()
         do {
             try await body(shell)
+        } catch let late as LateRun {
+            // The repetition must not excuse a cluster that cannot be removed.
+            try await shell.removeClusters()
+            throw late
         } catch {
             _ = try? await shell.tern("down", "--all", "-v")
             throw error
         }
-        try await shell.succeed("down", "--all", "-v")
-        let left = try shell.left()
+        try await shell.removeClusters()
+    }
+
+    private func removeClusters() async throws {
+        try await self.succeed("down", "--all", "-v")
+        let left = try self.left()
         guard left.isEmpty else { throw FixtureError("tern down left \(left) behind") }
     }
 

@@ -3,8 +3,8 @@ import Testing
 
 /// Compares sentences with the line for this test and case in `wording.txt`.
 ///
-/// Tests of logic compare values. After a change of words, `TERN_SNAPSHOTS=refresh scripts/run-tests --jobs 1
-/// VerdictsTests` rewrites the file.
+/// Tests of logic compare values. After a change of words, `TERN_SNAPSHOTS=refresh TERN_TEST_JOBS=1
+/// scripts/test Verdicts` rewrites the file.
 func expectWording(
     _ sentences: [String],
     _ variant: String = "",

@@ -31,7 +31,7 @@ import Testing
             /// The unit templates of `units/`, embedded so that `tern` renders from anywhere.
             ///
             /// Generated: edit the files and run
-            /// `TERN_REFRESH_SNAPSHOTS=1 scripts/run-tests ClustersTests`.
+            /// `TERN_REFRESH_SNAPSHOTS=1 scripts/test Clusters`.
             package enum UnitTemplates {
 
             """

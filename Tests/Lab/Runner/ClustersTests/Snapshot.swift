@@ -5,7 +5,7 @@ import Testing
 /// Files of the repository that are generated, compared with what generates them.
 ///
 /// After a change that is meant, refresh all of them with
-/// `TERN_REFRESH_SNAPSHOTS=1 scripts/run-tests ClustersTests`, and read the difference.
+/// `TERN_REFRESH_SNAPSHOTS=1 scripts/test Clusters`, and read the difference.
 enum Snapshot {
     static let isRefreshing = Environment.get("TERN_REFRESH_SNAPSHOTS") != nil
 
@@ -23,7 +23,7 @@ enum Snapshot {
         let found = Files.exists(whole) ? try Files.readText(whole) : ""
         #expect(
             found == text,
-            "\(path) is stale: TERN_REFRESH_SNAPSHOTS=1 scripts/run-tests ClustersTests",
+            "\(path) is stale: TERN_REFRESH_SNAPSHOTS=1 scripts/test Clusters",
             sourceLocation: sourceLocation
         )
     }

@@ -3,7 +3,7 @@ import Testing
 
 /// Compares a text with a file under `Snapshots`.
 ///
-/// After an intended change: `TERN_SNAPSHOTS=refresh scripts/run-tests SnapshotTests`, and read the
+/// After an intended change: `TERN_SNAPSHOTS=refresh scripts/test Reports`, and read the
 /// difference before committing it.
 func expectSnapshot(_ name: String, _ text: String) throws {
     let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent()

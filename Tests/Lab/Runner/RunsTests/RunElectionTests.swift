@@ -65,7 +65,7 @@ import Verdicts
         let result = try await shell.tern("run", "try.yaml")
         let output: Comment = "\(result.output)\(result.errors)"
         // On a busy machine the lab's own delay makes it inconclusive.
-        #expect([1, 2].contains(result.status), output)
+        #expect(try [1, 2].contains(result.status) && shell.hasRecovered(), output)
         let (run, history) = (shell.latest, try shell.history())
         let course = RunCourse(of: history)
         let slack = 500 * Self.millisecond + (course.delay?.length ?? 0)
@@ -102,7 +102,7 @@ import Verdicts
         let result = try await shell.tern("run", "try.yaml", "--store", "tern")
         let output: Comment = "\(result.output)\(result.errors)"
         // On a busy machine the lab's own delay makes it inconclusive.
-        #expect([1, 2].contains(result.status), output)
+        #expect(try [1, 2].contains(result.status) && shell.hasRecovered(), output)
         let course = RunCourse(of: try shell.history())
         #expect(course.vacancies.contains { $0.length > 1_500 * Self.millisecond }, output)
         #expect(course.writes.outages.contains { $0.length > 1_500 * Self.millisecond }, output)

@@ -25,11 +25,7 @@ import Verdicts
         async throws
     {
         let place = try Shell()
-        var result = try await place.tern(["run", "quick", "--seed", "7"])
-        // The verdict advises a repetition if a busy machine left too little evidence.
-        for _ in 0..<3 where result.status == 2 && result.output.contains("machine was busy") {
-            result = try await place.tern(["run", "quick", "--seed", "7"])
-        }
+        let result = try await place.tern(["run", "quick", "--seed", "7"])
         #expect(result.status == 0, "\(result.output)\(result.errors)")
         #expect(result.verdict.hasPrefix("Holds: "))
         #expect(result.output.contains("rerun   tern run quick --seed 7"))

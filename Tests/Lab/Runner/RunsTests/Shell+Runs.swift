@@ -1,4 +1,5 @@
 import Experiments
+import Foundation
 import Histories
 import Platform
 import Runs
@@ -26,6 +27,16 @@ extension Shell {
     /// The directory of the newest run.
     var latest: RunDirectory {
         RunDirectory(existing: "\(self.scratch.path)/\(RunDirectory.root)/\(RunDirectory.latest)")
+    }
+
+    /// Whether the cluster served again at the end of the newest run, for tests that accept several verdicts.
+    func hasRecovered() throws -> Bool {
+        struct Verdict: Decodable {
+            var undecidedReasons: Set<String>
+        }
+        let json = Data(try Files.read(self.latest.verdict))
+        let reasons = try JSONDecoder().decode(Verdict.self, from: json).undecidedReasons
+        return reasons.isDisjoint(with: ["noRecovery", "faultNotHealed", "noFinalRead"])
     }
 
     func history() throws -> History {

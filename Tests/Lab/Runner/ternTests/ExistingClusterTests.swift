@@ -20,16 +20,12 @@ import Testing
         (try? Files.readText("\(shell.scratch.path)/.tern/runs/latest/\(file)")) ?? ""
     }
 
-    /// A busy machine can make a run inconclusive.
     private func expectHolds(
         _ result: ToolResult,
         sourceLocation: SourceLocation = #_sourceLocation
     ) {
-        let isDelayed =
-            result.verdict.hasPrefix("Inconclusive: The test harness delayed")
-            && !result.output.contains("more reason")
         #expect(
-            result.status == 0 || isDelayed,
+            result.status == 0,
             "\(result.output)\(result.errors)",
             sourceLocation: sourceLocation
         )

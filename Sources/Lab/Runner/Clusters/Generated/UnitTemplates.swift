@@ -1,7 +1,7 @@
 /// The unit templates of `units/`, embedded so that `tern` renders from anywhere.
 ///
 /// Generated: edit the files and run
-/// `TERN_REFRESH_SNAPSHOTS=1 scripts/run-tests ClustersTests`.
+/// `TERN_REFRESH_SNAPSHOTS=1 scripts/test Clusters`.
 package enum UnitTemplates {
     /// `units/member.service.template`.
     package static let member = #"""

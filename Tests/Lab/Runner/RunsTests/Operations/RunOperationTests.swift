@@ -53,6 +53,7 @@ import Verdicts
         for _ in 0..<4 {
             let result = try await shell.tern("run", "try.yaml", "--store", "etcd")
             #expect(!result.output.contains("different data"), "\(result.output)")
+            try #require(try shell.hasRecovered(), "\(result.output)")
             if try !shell.history().events(of: EarlyAgreement.self).isEmpty { return }
         }
         Issue.record("no run compared the members under load")

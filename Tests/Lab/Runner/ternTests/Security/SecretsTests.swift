@@ -22,6 +22,7 @@ import Testing
             )
             try shell.write(Self.experiment, to: "try.yaml")
             let watching = Task { try await Self.processes(naming: place) }
+            defer { watching.cancel() }
             let run = try await shell.tern(
                 "run",
                 "try.yaml",
@@ -38,8 +39,7 @@ import Testing
             // The run, its supervisor, three members, and the one that came back.
             #expect(shown.count >= 6, "\(shown.keys)")
             shown["the terminal"] = run.output + run.errors
-            // A machine that is too busy for a verdict says so, and takes nothing from this test.
-            #expect(run.status == 0 || run.status == 2, "\(run.output)\(run.errors)")
+            #expect(run.status == 0, "\(run.output)\(run.errors)")
             #expect(run.output.contains("security: mutual TLS, users"))
             #expect(run.output.contains("--cluster safe.yaml"))
             for name in ["history.jsonl", "verdict.json", "summary.md", "report.html"] {

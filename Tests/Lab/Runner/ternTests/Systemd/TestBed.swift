@@ -15,11 +15,22 @@ enum TestBed: String, CaseIterable {
     private static let prelude = #"""
         set -eEu -o pipefail
         export PATH=$1/bin:$PATH TERN_ETCD=$1/bin/etcd XDG_STATE_HOME=$HOME/state
-        manager=$2
+        manager=$2 kept=$1/kept
         cd
         trap 'echo "failed in line $LINENO: $BASH_COMMAND"; cat out' ERR
         # exits STATUS ARGUMENT...: runs tern; `shows` then searches its output.
-        exits() { local status=0; tern "${@:2}" >out 2>&1 || status=$?; [ $status = "$1" ]; }
+        exits() {
+            local status=0
+            tern "${@:2}" >out 2>&1 || status=$?
+            if [ "$1 ${2:-} $status" = '0 run 2' ]; then end_as_inconclusive; fi
+            [ $status = "$1" ]
+        }
+        # The home directory ends with the test bed, and LateRun needs the verdicts.
+        end_as_inconclusive() {
+            cat out
+            find . \( -name history.jsonl -o -name verdict.json \) -exec cp --parents {} "$kept" \;
+            exit 2
+        }
         shows() { grep -qE -e "$1" out; }
         await() { local end=$((SECONDS + 90)); while ((SECONDS < end)); do "$@" && return; sleep 0.1; done; echo "never: $*"; false; }
         supervisor() { tern ps | sed -n 's/.*supervisor pid //p'; }
@@ -64,7 +75,7 @@ enum TestBed: String, CaseIterable {
         let install = """
             cd "$1" && mkdir bin && shift &&
             for program; do ln -L "$program" bin 2>/dev/null || cp "$program" bin || exit; done &&
-            mkdir -m 777 home && chmod a+rx .
+            mkdir -m 777 home kept && chmod a+rx .
             """
         let installed = try await BuiltTool.run(
             "/bin/sh",
@@ -77,6 +88,7 @@ enum TestBed: String, CaseIterable {
             Array(entry.dropFirst())
                 + ["bash", "-c", Self.prelude + script, "bash", scratch.path]
                 + [self == .user ? "--user" : "--system"],
+            directory: scratch.path,
             limit: .seconds(600)
         )
         withExtendedLifetime(scratch) {}
