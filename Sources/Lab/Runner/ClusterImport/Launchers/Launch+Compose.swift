@@ -153,11 +153,8 @@ struct ComposeProject {
             }
         }
         if let limit = last("deploy.resources.limits.memory") ?? last("mem_limit") {
-            try launch.limitMemory(
-                to: self.text(of: limit, &input),
-                unit: 1_024,
-                at: limit.position
-            )
+            let size = try self.text(of: limit, &input)
+            try launch.limitMemory(to: size, in: .binary, at: limit.position, &input)
         }
         launch.replicas = try last("deploy.replicas").flatMap { value throws(YAMLError) in
             Int(try self.text(of: value, &input))

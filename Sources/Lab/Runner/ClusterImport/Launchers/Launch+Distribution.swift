@@ -123,7 +123,8 @@ extension Launch {
             item.text.split(separator: ",").map { ($0, item.position) }
         }
         if let (limit, position) = limits?.last(where: { $0.0.hasPrefix("etcd-memory=") }) {
-            try self.limitMemory(to: String(limit.dropFirst(12)), unit: 1_000, at: position)
+            let size = String(limit.trimmingPrefix("etcd-memory="))
+            try self.limitMemory(to: size, in: .kubernetes, at: position, &input)
         }
         input.dropped.formUnion(
             document.entries.map(\.key).filter { $0.contains(/^etcd-(?!arg)|probe/) }

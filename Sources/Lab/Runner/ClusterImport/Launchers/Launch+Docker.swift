@@ -54,7 +54,8 @@ extension Launch {
             case "e", "env": assignments.append(value)
             case "env-file": files.append(value)
             case "entrypoint": entrypoint = [value]
-            case "m", "memory": try inner.limitMemory(to: value, unit: 1_024, at: self.position)
+            case "m", "memory":
+                try inner.limitMemory(to: value, in: .binary, at: self.position, &input)
             default: if !Self.placement.contains(name) { dropped.append(String(name)) }
             }
         }
@@ -79,24 +80,5 @@ extension Launch {
         if name.contains("etcd") || Placeholder.firstName(in: name) != nil {
             self.noteRelease(in: name)
         }
-    }
-
-    /// Reads a size such as `512Mi` or `2g`; `unit` is the base of a suffix without `i`.
-    mutating func limitMemory(
-        to text: String,
-        unit: Double,
-        at position: SourcePosition
-    ) throws(YAMLError) {
-        let text = Placeholder.filling(text, from: self.variables.supplied)
-        if let name = Placeholder.firstName(in: text) {
-            throw YAMLError(at: position, "the memory limit \(Placeholder.complaint(about: name))")
-        }
-        guard let match = text.lowercased().wholeMatch(of: /([\d.]+(?:e\d+)?)\s*([kmgt]?)(i?)b?/),
-            var bytes = Double(match.1)
-        else { throw YAMLError(at: position, "the memory limit is not a size such as 2Gi") }
-        for _ in 0..<(["", "k", "m", "g", "t"].firstIndex(of: match.2) ?? 0) {
-            bytes *= match.3.isEmpty ? unit : 1_024
-        }
-        self.memoryLimit = (1..<1e15).contains(bytes) ? Int(bytes) : nil
     }
 }

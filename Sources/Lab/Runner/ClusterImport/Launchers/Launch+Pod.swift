@@ -100,7 +100,7 @@ struct KubernetesObjects {
             object[path: "metadata.labels.tier"]?.string == "control-plane"
             || launch.words.contains { $0.contains("/etc/kubernetes/pki/") }
         if let limit = container[path: "resources.limits.memory"] {
-            try launch.limitMemory(to: limit.text, unit: 1_000, at: limit.position)
+            try launch.limitMemory(to: limit.text, in: .kubernetes, at: limit.position, &input)
         }
         return launch
     }

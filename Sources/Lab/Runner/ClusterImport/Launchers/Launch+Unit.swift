@@ -90,7 +90,7 @@ extension Launch {
             if limit.hasSuffix("%") {
                 input.dropped.insert(key)
             } else {
-                try self.limitMemory(to: limit, unit: 1_024, at: place(of: key))
+                try self.limitMemory(to: limit, in: .binary, at: place(of: key), &input)
             }
         }
         // A stray line of base64 ends in equals signs, and may be a secret.
