@@ -57,6 +57,20 @@ import Testing
         )
     }
 
+    @Test func `a pre-release and an image's tag name a release`() async throws {
+        try await self.run(
+            #"""
+            for version in 3.8.0-rc.3 3.8.0; do release $version; done
+            for name in 3.8.0-rc.3 3.8.0-0; do exits 0 fetch $name --mirror "file://$PWD/mirror"; done
+            tern import --command etcd --release 3.8.30-0 >c.yaml 2>out
+            plan='run quick --no-faults -c c.yaml --dry-run --store'
+            exits 0 $plan etcd@3.8.0-rc.3; shows 'runs etcd 3.8.30, but this copy runs etcd 3.8.0-rc.3'
+            exits 0 $plan etcd@3.8.0-0; shows 'this copy runs etcd 3.8.0[^-]'
+            exits 64 $plan etcd@3.8.0-rc.4; shows 'tern fetch 3.8.0-rc.4'
+            """#
+        )
+    }
+
     @Test func `an image gives its programs, and no file outside it`() async throws {
         try await self.run(
             #"""

@@ -20,21 +20,17 @@ extension StoreBinary.SearchPath {
             }
     }
 
-    /// The most similar release at hand; nil if there is no etcd.
-    private func etcd(nearest release: EtcdRelease) -> StoreBinary? {
-        self.etcdReleases.min {
-            release.distance(to: $0.version) < release.distance(to: $1.version)
-        }
-    }
-
     /// A release at hand, or the newest one of a series such as `3.6`.
     package func etcd(_ version: String) throws(ClustersError) -> StoreBinary {
-        if let release = EtcdRelease(version), let found = self.etcd(nearest: release),
-            release.includes(found.version)
+        let releases = self.etcdReleases
+        if let exact = releases.first(where: { $0.version == version }) { return exact }
+        let isPreRelease = version.contains(/-[a-z]+\.[0-9]+/)
+        if !isPreRelease, let release = EtcdRelease(version),
+            let found = releases.nearest(to: release), release.includes(found.version)
         {
             return found
         }
-        let known = self.etcdReleases.map(\.version).joined(separator: ", ")
+        let known = releases.map(\.version).joined(separator: ", ")
         let wanted = EtcdRelease(version)?.patch == nil ? "\(version).PATCH" : version
         throw ClustersError(
             "finding etcd \(version)",
@@ -59,7 +55,14 @@ extension StoreBinary.SearchPath {
         guard
             let wanted = EtcdRelease(release) ?? (self.hasOnlyOwnStore ? EtcdRelease("3.99") : nil)
         else { return nil }
-        return self.etcd(nearest: wanted)
+        return self.etcdReleases.nearest(to: wanted)
+    }
+}
+
+extension [StoreBinary] {
+    /// The most similar release; nil if there is none.
+    fileprivate func nearest(to release: EtcdRelease) -> StoreBinary? {
+        self.min { release.distance(to: $0.version) < release.distance(to: $1.version) }
     }
 }
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterCommands
+import ClusterModel
 import Clusters
 import Platform
 import TerminalText
@@ -39,9 +40,9 @@ struct FetchCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     private var version: String? {
-        self.release?.wholeMatch(of: /(?:etcd@)?v?(3\.\d+\.\d+(?:-[a-z]+\.\d+)?)/).map {
-            String($0.1)
-        }
+        guard let name = self.release?.trimmingPrefix("etcd@") else { return nil }
+        let version = StoreChoice.version(named: String(name))
+        return EtcdRelease(version)?.patch == nil ? nil : version
     }
 
     func validate() throws {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterCommands
 import ClusterImport
+import ClusterModel
 
 struct ImportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -65,6 +66,12 @@ struct ImportCommand: ParsableCommand {
     @Flag(help: "Add an apiserver and a controller-manager to each member.")
     var kubernetes = false
 
+    /// A cluster file cannot name a pre-release as the release of the real cluster.
+    private var version: String? {
+        let version = self.release.flatMap(StoreChoice.version(named:))
+        return version.flatMap { $0.contains("-") ? nil : $0 }
+    }
+
     func validate() throws {
         if self.files.isEmpty, self.command == nil {
             throw ValidationError("give the files of a member, or its command line with --command")
@@ -72,9 +79,7 @@ struct ImportCommand: ParsableCommand {
         if let nodes = self.nodes, !(1...99).contains(nodes) {
             throw ValidationError("--nodes must be between 1 and 99, not \(nodes)")
         }
-        if let release = self.release,
-            release.wholeMatch(of: /v?[23]\.[0-9]{1,4}(\.[0-9]{1,4})?/) == nil
-        {
+        if let release = self.release, self.version == nil {
             throw ValidationError("--release must be a version such as 3.5.24, not \(release)")
         }
         if !self.variables.allSatisfy({ $0.dropFirst().contains("=") }) {
@@ -90,7 +95,7 @@ struct ImportCommand: ParsableCommand {
         (options.nodes, options.member, options.addsKubernetes) = (
             self.nodes, self.member, self.kubernetes
         )
-        options.release = self.release.map { String($0.trimmingPrefix("v")) }
+        options.release = self.version
         for word in self.variables {
             let name = word.prefix { $0 != "=" }
             options.variables[String(name)] = String(word.dropFirst(name.count + 1))
