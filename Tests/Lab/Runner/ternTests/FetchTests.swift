@@ -71,6 +71,25 @@ import Testing
         )
     }
 
+    @Test(arguments: [
+        "ln -s /opt/kv/3.8/etcd usr/local/bin/etcd",
+        "ln -s 3.8 opt/kv/current; ln -s ../../../opt/kv/current/etcd usr/local/bin/etcd",
+        "mv opt/kv/3.8/etcd opt/server; ln -s /opt/server usr/local/bin/etcd",
+        "ln opt/kv/3.8/etcd usr/local/bin/etcd",
+    ])
+    func `a link in an image leads to its program`(_ link: String) async throws {
+        try await self.run(
+            #"""
+            program opt/kv/3.8/etcd 3.8.7; program opt/old/bin/etcd 3.8.1
+            mkdir -p usr/local/bin; ln -s etcdctl usr/local/bin/etcdctl
+            \#(link)
+            tar -cf 1.tar opt usr; echo '[{"Layers": ["1.tar"]}]' >manifest.json
+            tar -cf image.tar 1.tar manifest.json
+            exits 0 fetch 3.8.7 --image image.tar
+            """#
+        )
+    }
+
     @Test func `an image gives its programs, and no file outside it`() async throws {
         try await self.run(
             #"""
