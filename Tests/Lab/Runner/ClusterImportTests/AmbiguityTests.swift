@@ -25,6 +25,12 @@ import Testing
         #expect(try Copy(["start.sh": script]).remarks.contains("differ in max-wals"))
     }
 
+    @Test(arguments: ["7 1.9 0.8 1121 661 ? S<sl Mar02 88:10", "7 1 2 09:14 ? 01:28:10", ""])
+    func `the user etcd in a line of ps is not the program`(_ columns: String) throws {
+        let copy = try Copy(["ps": "etcd \(columns) /usr/bin/etcd --max-wals=3"])
+        #expect(copy.flags == ["max-wals": "3"])
+    }
+
     @Test func `two commands have two names`() {
         let names = ["/a", "/b"].map {
             Copy.refusal(of: ["start.sh": "etcd --max-wals $(cat \($0))"]).split(separator: " ")

@@ -97,7 +97,7 @@ struct Launch {
         }
         guard let program = rest.popFirst() else { return [] }
         launch.words = Array(rest)
-        if Self.isEtcd(program: program) {
+        if Self.isEtcd(program: program), !Self.isColumn(program, before: rest) {
             launch.noteRelease(in: program)
             return try Member(launch, &input).map { [$0] } ?? []
         }
@@ -138,6 +138,12 @@ struct Launch {
 
     private static func isProgram(_ word: String) -> Bool {
         Self.isEtcd(program: word) || Self.shells.union(Self.runtimes).contains(word.fileName)
+    }
+
+    /// Whether a word is a column of `ps`, such as the user etcd: a process id or the program follows it.
+    private static func isColumn(_ word: String, before rest: ArraySlice<String>) -> Bool {
+        let columns = rest.prefix { !$0.hasPrefix("-") }
+        return !word.contains("/") && columns.contains { Int($0) != nil || Self.isProgram($0) }
     }
 
     /// Looks for etcd behind an unknown wrapper, or behind the prompt or the columns of a pasted line.
