@@ -31,6 +31,30 @@ import Testing
         #expect(copy.flags == ["max-wals": "3"])
     }
 
+    @Test(arguments: [
+        ("StatefulSet", "ownerReferences: [{kind: StatefulSet, name: kv}]", 2),
+        ("StatefulSet", "namespace: a", 2),
+        ("Deployment", "ownerReferences: [{kind: ReplicaSet, name: kv-5d9c}]", 2),
+        ("StatefulSet", "ownerReferences: [{kind: StatefulSet, name: other}]", 3),
+        ("StatefulSet", "namespace: b", 3),
+    ])
+    func `a pod is not counted beside its controller`(
+        _ kind: String,
+        _ metadata: String,
+        _ count: Int
+    ) throws {
+        let spec = "spec: {containers: [{image: etcd, args: [--discovery-srv=kv]}]}"
+        let copy = try Copy([
+            "pod.yaml": "kind: Pod\nmetadata: {name: kv-0, \(metadata)}\n\(spec)",
+            "controller.yaml": """
+            kind: \(kind)
+            metadata: {name: kv, namespace: a}
+            spec: {replicas: 2, template: {\(spec)}}
+            """,
+        ])
+        #expect(copy.spec.members.count == count)
+    }
+
     @Test func `two commands have two names`() {
         let names = ["/a", "/b"].map {
             Copy.refusal(of: ["start.sh": "etcd --max-wals $(cat \($0))"]).split(separator: " ")

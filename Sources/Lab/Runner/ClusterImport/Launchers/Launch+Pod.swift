@@ -19,11 +19,32 @@ struct KubernetesObjects {
         }
     }
 
+    /// Whether a controller has created an object, so that both describe the same members.
+    private static func owns(_ controller: YAMLValue, _ object: YAMLValue) -> Bool {
+        let namespaces = [controller, object].compactMap { $0[path: "metadata.namespace"]?.text }
+        guard Set(namespaces).count <= 1, let kind = controller["kind"]?.text,
+            let name = controller[path: "metadata.name"]?.text
+        else { return false }
+        guard let owners = object[path: "metadata.ownerReferences"] else {
+            let stem = object[path: "metadata.name"]?.text.replacing(/-\d+$/, with: "-")
+            return kind == "StatefulSet" && object["kind"]?.text == "Pod" && stem == "\(name)-"
+        }
+        return owners.items.contains { owner in
+            // The ReplicaSet between a Deployment and its pods may be missing from the input.
+            if kind == "Deployment", owner["kind"]?.text == "ReplicaSet" {
+                return owner["name"]?.text.replacing(/-\w+$/, with: "") == name
+            }
+            return owner["kind"]?.text == kind && owner["name"]?.text == name
+        }
+    }
+
     /// The members of all pods; a pod that is named for etcd must have one.
     func members(_ input: inout Input) throws(YAMLError) -> [Member] {
         var members: [Member] = []
+        let controllers = self.objects.filter { $0[path: "spec.template.spec"] != nil }
         for object in self.objects where !["Job", "CronJob"].contains(object["kind"]?.string) {
             guard let spec = Self.podSpec(of: object) else { continue }
+            if controllers.contains(where: { Self.owns($0, object) }) { continue }
             let containers = spec["containers"]?.items ?? []
             let named = containers.filter { $0["name"]?.string == "etcd" }
             let candidates =
