@@ -77,10 +77,7 @@ package struct ImportedCluster {
         guard let chosen = all.first(where: { self.options.member.map(names($0).contains) ?? true })
         else {
             let paths = self.input.files.map(\.path).joined(separator: ", ")
-            throw YAMLError(
-                at: file,
-                "there is no \(self.options.member.map { "member \($0)" } ?? "etcd setting") in \(paths)"
-            )
+            throw YAMLError(at: file, "there is no member \(self.options.member ?? "") in \(paths)")
         }
         // Members belong together if they share a peer's entry, or if their peers are known only at run time.
         func entries(_ member: Member) -> Set<Substring> {

@@ -90,6 +90,9 @@ extension YAMLValue {
         path.split(separator: ".").reduce(self) { (value: YAMLValue?, key) in value?[String(key)] }
     }
 
+    /// The keys of a mapping.
+    var keyNames: Set<String> { Set(self.entries.map(\.key)) }
+
     /// The items of a list, or else the value itself.
     var asList: [YAMLValue] { self.isList ? self.items : [self] }
 }

@@ -7,6 +7,7 @@ import YAMLFiles
 /// Only these files are read. A path in one of them is looked up among the others.
 struct Input {
     struct File {
+        /// The syntax of a file, which several formats may share.
         enum Kind { case unit, variables, script, yaml }
 
         let path: String
@@ -20,23 +21,21 @@ struct Input {
         init(path: String, text: String) {
             self.path = path
             self.text = text
+            self.kind = Self.kind(of: text)
+        }
+
+        private static func kind(of text: String) -> Kind {
+            if text.hasPrefix("#!") { return .script }
             let lines = text.split(separator: "\n").map { $0.drop(while: \.isWhitespace) }
                 .filter { ![nil, "#", ";"].contains($0.first) }
-            let first = lines.first ?? "A=b"
-            self.kind =
-                if text.hasPrefix("#!") {
-                    .script
-                } else if first.prefixMatch(of: /\[(Unit|Service|Install)\]/) != nil {
-                    .unit
-                } else if first.prefixMatch(of: /---|[{%]|[\w.+"'-]+\s*:(\s|$)/) != nil {
-                    .yaml
-                } else if lines.contains(where: { $0.hasPrefix("[Service]") }) {
-                    .unit
-                } else if first.prefixMatch(of: /\[\w+\]\s*$|(export\s+)?\w+\s*=/) != nil {
-                    .variables
-                } else {
-                    .script
-                }
+            guard let first = lines.first else { return .variables }
+            if first.starts(with: /\[(Unit|Service|Install)\]/) { return .unit }
+            let yaml = /---|[{%]|\[\s*(\{|$)|-\s*(\{|$)|(-\s+)?[\w.+\/$"'-]+\s*:(\s|$)/
+            // A key with spaces is known from a sentence by the line below it.
+            let isKey = first.hasSuffix(":") && lines.prefix(2).contains { $0.starts(with: yaml) }
+            if isKey || first.starts(with: yaml) { return .yaml }
+            if lines.contains(where: { $0.hasPrefix("[Service]") }) { return .unit }
+            return first.starts(with: /\[\w+\]\s*$|(export\s+)?\w+\s*=/) ? .variables : .script
         }
     }
 
@@ -95,6 +94,12 @@ struct Input {
         throw YAMLError(at: position, "the variables are too many, or expand to more than 16 MiB")
     }
 
+    /// Marks a file as read, and returns it.
+    mutating func use(_ index: Int) -> File {
+        self.files[index].isUsed = true
+        return self.files[index]
+    }
+
     /// The given file that a path stands for: the one with the longest common end, if that includes its name.
     mutating func file(
         named path: String,
@@ -109,8 +114,7 @@ struct Input {
         }
         let candidates = self.files.indices.filter { likeness($0) > 0 && fits(self.files[$0]) }
         guard let index = candidates.max(by: { likeness($0) < likeness($1) }) else { return nil }
-        self.files[index].isUsed = true
-        return self.files[index]
+        return self.use(index)
     }
 
     /// The first file that nothing has used yet and that fits.
@@ -118,8 +122,7 @@ struct Input {
         guard let index = self.files.firstIndex(where: { !$0.isUsed && fits($0) }) else {
             return nil
         }
-        self.files[index].isUsed = true
-        return self.files[index]
+        return self.use(index)
     }
 
     /// The file of variables that stands for a path although it has another name.

@@ -83,6 +83,29 @@ struct VariableFile {
     }
 }
 
+extension VariableFile {
+    /// The member that environment files describe without their unit.
+    static func members(of files: [Int], _ input: inout Input) throws(YAMLError) -> [Member] {
+        var launch = Launch("etcd", at: input.files[files[0]].start, input)
+        launch.variables.isOpen = true
+        for index in files {
+            let file = VariableFile(file: input.use(index), dialect: .dotenv)
+            try file.read(into: &launch.variables, &input)
+        }
+        // Units pass a variable such as Debian's DAEMON_ARGS to etcd.
+        for (name, value, position) in launch.variables.exported
+        where EtcdFlags.isCommon(value)
+            || value.hasPrefix("-") && name.contains(/(ARGS|OPTS|OPTIONS|FLAGS)$/)
+        {
+            launch.words += ShellLexer.words(of: value)
+            launch.position = position
+            launch.variables.set(name, nil, at: position)
+        }
+        guard let member = try Member(launch, &input), member.hasServerSetting else { return [] }
+        return [member]
+    }
+}
+
 extension Launch {
     /// Reads the files that a launcher names, in their order.
     ///

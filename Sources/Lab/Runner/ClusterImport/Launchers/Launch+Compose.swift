@@ -14,17 +14,18 @@ struct ComposeProject {
     /// The variables that the files can refer to: those of `.env`, and unknown ones of the user's shell.
     private var variables: Variables
 
-    /// The services of a document; nil if it is no Compose file.
-    static func services(of document: YAMLValue) -> [YAMLEntry]? {
-        if let services = document["services"], services.isMapping { return services.entries }
-        return document.entries.contains { $0.value["image"]?.string != nil }
-            && document["kind"] == nil ? document.entries : nil
+    static func members(
+        of documents: [YAMLValue],
+        _ input: inout Input
+    ) throws(YAMLError) -> [Member] {
+        let project = try Self(documents, &input)
+        return try project.members(&input)
     }
 
     init(_ documents: [YAMLValue], _ input: inout Input) throws(YAMLError) {
         self.variables = Variables(supplied: input.supplied)
         self.variables.isOpen = true
-        for service in documents.compactMap(Self.services).joined() {
+        for service in documents.flatMap(ComposeFile.services) {
             if let index = self.definitions.firstIndex(where: { $0.name == service.key }) {
                 self.definitions[index].layers.append(service.value)
             } else {
@@ -64,6 +65,7 @@ struct ComposeProject {
                                 ?? "$image"
                         ) != nil
             else { continue }
+            for layer in layers { try ComposeFile.checkKeys(ofService: layer) }
             let launch = try self.launch(name, layers, image: imageName, &input)
             if let member = try launch.member(&input) {
                 members.append(member)

@@ -12,6 +12,17 @@ struct KubernetesObjects {
 
     let objects: [YAMLValue]
 
+    /// Whether a document has pods, or is a ConfigMap that they can refer to.
+    static func matches(_ document: YAMLValue) -> Bool {
+        Self.podSpec(of: document) != nil
+            || document["kind"]?.string == "ConfigMap" && !Kubeadm.matches(document)
+    }
+
+    static func members(of objects: [YAMLValue], _ input: inout Input) throws(YAMLError) -> [Member]
+    {
+        try Self(objects: objects).members(&input)
+    }
+
     /// The specification of an object's pods; nil if it has none.
     static func podSpec(of object: YAMLValue) -> YAMLValue? {
         [object[path: "spec.template.spec"], object["spec"]].compactMap(\.self).first {

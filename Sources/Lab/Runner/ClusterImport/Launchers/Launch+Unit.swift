@@ -9,10 +9,22 @@ extension Launch {
         "MemoryLimit",
     ]
 
+    /// The member of each service.
+    static func members(ofUnits files: [Int], _ input: inout Input) throws(YAMLError) -> [Member] {
+        let units = files.map { input.use($0) }
+        var members: [Member] = []
+        for launch in try Self.services(in: units, &input) {
+            guard let member = try launch.member(&input) else { throw launch.lackOfEtcd }
+            members.append(member)
+        }
+        return members
+    }
+
     /// A launch for each service among the given files, with all drop-ins in the order of their names.
-    static func services(in input: inout Input) throws(YAMLError) -> [Launch] {
-        var all: [Input.File] = []
-        while let file = input.unusedFile(where: { $0.kind == .unit }) { all.append(file) }
+    private static func services(
+        in all: [Input.File],
+        _ input: inout Input
+    ) throws(YAMLError) -> [Launch] {
         func isService(_ file: Input.File) -> Bool {
             file.name.hasSuffix(".service")
                 || !file.name.hasSuffix(".conf") && file.text.contains("ExecStart")
@@ -111,6 +123,7 @@ extension Launch {
                 "The input has no ExecStart=, so only its variables are copied; give the unit too."
             )
             self.words = ["etcd"]
+            self.assumesEtcd = true
             return
         }
         self.words = try self.arguments(of: command, in: unit)

@@ -38,9 +38,8 @@ struct Launch {
     var isControlPlane = false
     /// Whether its members find each other at run time, so that only the user knows their number.
     var findsMembers = false
-    /// The user's arguments in the configuration of a distribution, and whether they replace those of earlier files.
-    var additions: [String] = []
-    var replacesAdditions = false
+    /// Whether neither a command nor an image names etcd, so that only its settings can show it.
+    var assumesEtcd = false
     var depth = 0
 
     init(_ name: String, at position: SourcePosition, _ input: Input) {
@@ -99,7 +98,8 @@ struct Launch {
         launch.words = Array(rest)
         if Self.isEtcd(program: program), !Self.isColumn(program, before: rest) {
             launch.noteRelease(in: program)
-            return try Member(launch, &input).map { [$0] } ?? []
+            guard let member = try Member(launch, &input) else { return [] }
+            return self.assumesEtcd && !member.hasServerSetting ? [] : [member]
         }
         if Self.runtimes.contains(program.fileName) {
             return try launch.container(&input)?.members(&input) ?? []
@@ -214,6 +214,7 @@ struct Launch {
 
     /// The complaint about a launch that should lead to etcd and does not.
     var lackOfEtcd: YAMLError {
+        if self.assumesEtcd { return YAMLError(unrecognisedAt: self.position) }
         let script = self.words.prefix(3).flatMap { $0.split(whereSeparator: \.isWhitespace) }.first
         { $0.wholeMatch(of: /[\w.\/-]+\.sh/) != nil }
         return YAMLError(

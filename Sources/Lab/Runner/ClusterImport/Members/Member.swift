@@ -16,14 +16,6 @@ struct Member {
     /// By the name of their flag.
     private(set) var settings: [String: Setting] = [:]
 
-    /// Whether a YAML document is etcd's own configuration file.
-    static func isConfiguration(_ document: YAMLValue) -> Bool {
-        document["kind"] == nil
-            && document.entries.contains {
-                EtcdFlags.isCommon("--\($0.key)") && $0.value.scalarText != nil
-            }
-    }
-
     /// `launch.words` are etcd's arguments; nil if they start no member, as those of a proxy do.
     init?(_ launch: Launch, _ input: inout Input) throws(YAMLError) {
         guard !["gateway", "grpc-proxy"].contains(launch.words.first) else { return nil }
@@ -120,14 +112,7 @@ struct Member {
         _ input: inout Input
     ) throws(YAMLError) {
         let path = setting.value
-        func isFit(_ file: Input.File) -> Bool {
-            file.kind == .yaml && (try? file.documents().first).map(Self.isConfiguration) == true
-        }
-        // Members may share one file, or mount their own under one name.
-        let file =
-            self.launch.mounts[path] ?? input.file(named: path, where: isFit) ?? input.unusedFile(
-                where: isFit
-            ) ?? input.files.last(where: isFit)
+        let file = self.launch.mounts[path] ?? input.configurationFile(for: path)
         guard let document = try file?.documents().first else {
             throw YAMLError(missing: path, at: setting.position)
         }

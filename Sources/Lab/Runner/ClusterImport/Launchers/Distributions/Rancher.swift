@@ -1,0 +1,72 @@
+import YAMLFiles
+
+/// The `config.yaml` of a server of k3s or RKE2, and its drop-ins.
+enum Rancher {
+    private static let flags = [
+        Launch.corruptCheck, "--election-timeout=5000", "--heartbeat-interval=500",
+        "--snapshot-count=10000",
+    ]
+    /// Keys that only a server of k3s or RKE2 has.
+    private static let distinctiveKeys: Set = [
+        "cluster-init", "control-plane-resource-limits", "datastore-endpoint", "disable-etcd",
+        "etcd-arg", "etcd-arg+", "etcd-disable-snapshots", "etcd-expose-metrics", "etcd-s3",
+        "etcd-snapshot-retention", "etcd-snapshot-schedule-cron", "kube-apiserver-arg", "tls-san",
+        "write-kubeconfig-mode",
+    ]
+
+    static func matches(_ document: YAMLValue) -> Bool {
+        if !document.keyNames.isDisjoint(with: Self.distinctiveKeys) { return true }
+        // Charts and playbooks have the key cni too, but their other keys are no flags.
+        return document["cni"] != nil
+            && document.entries.allSatisfy { !$0.value.isMapping && !$0.key.contains(/[A-Z_]/) }
+    }
+
+    static func members(
+        of documents: [YAMLValue],
+        _ input: inout Input
+    ) throws(YAMLError) -> [Member] {
+        try Self.checkDatastore(of: documents, &input)
+        var arguments: [YAMLValue] = []
+        for document in documents {
+            arguments = document["etcd-arg"]?.asList ?? arguments
+            arguments += document["etcd-arg+"]?.asList ?? []
+            input.dropped.formUnion(document.keyNames.filter { $0.contains(/^etcd-(?!arg)|probe/) })
+        }
+        let position = (arguments.first ?? documents[0]).position
+        var launch = Launch(distribution: "k3s and RKE2", flags: Self.flags, at: position, &input)
+        launch.words += arguments.map { "--\($0.text.drop { $0 == "-" })" }
+        for item in documents.flatMap({ $0["control-plane-resource-limits"]?.asList ?? [] }) {
+            for limit in item.text.split(separator: ",") where limit.hasPrefix("etcd-memory=") {
+                let size = String(limit.trimmingPrefix("etcd-memory="))
+                try launch.limitMemory(to: size, in: .kubernetes, at: item.position, &input)
+            }
+        }
+        return try launch.members(&input)
+    }
+
+    /// Refuses a server that runs no etcd, and remarks on one that may not.
+    private static func checkDatastore(
+        of documents: [YAMLValue],
+        _ input: inout Input
+    ) throws(YAMLError) {
+        let entries = documents.flatMap(\.entries)
+        if let external = entries.last(where: { $0.key == "datastore-endpoint" }) {
+            throw YAMLError(
+                at: external.value.position,
+                "this cluster has an external datastore; if that is etcd, import the unit or the manifest of one of its members"
+            )
+        }
+        if let entry = entries.last(where: { $0.key == "disable-etcd" }), entry.value.text == "true"
+        {
+            throw YAMLError(
+                at: entry.position,
+                "this server runs no etcd; give the configuration of one that does"
+            )
+        }
+        if !entries.contains(where: { $0.key.contains(/^(cluster-init|server|cni)$|^etcd-/) }) {
+            input.note(
+                "\(documents[0].position.file) does not turn on etcd; k3s uses SQLite unless it has cluster-init or server."
+            )
+        }
+    }
+}
