@@ -67,7 +67,13 @@ extension Command {
             headings: numbers.map(\.1) + ["Alarms"],
             rows: [numbers.map { "\($0.2)" } + [alarms]]
         )
-        try printer.show(Answer(numbers: numbers, text: ("alarms", "Alarms", alarms), table))
+        let revisions = [
+            ("revision", "Revision", found.revision),
+            ("compactRevision", "Compact revision", found.compactRevision),
+        ]
+        try printer.show(
+            Answer(numbers: numbers + revisions, text: ("alarms", "Alarms", alarms), table)
+        )
     }
 
     static let fileHash = Command(

@@ -16,6 +16,9 @@ extension Backup {
         package private(set) var falseLearners = 0
         /// The records of members that Raft does not know.
         package private(set) var unknownMembers = 0
+        package let revision: Int64
+        /// The revision of the last compaction; 0 if there was none.
+        package let compactRevision: Int64
 
         fileprivate init(_ rows: DatabaseRows) throws {
             let cluster = try ClusterModel(rows: rows)
@@ -24,6 +27,9 @@ extension Backup {
             self.alarms = Set(cluster.alarms.map { $0.type == .noSpace ? "NOSPACE" : "CORRUPT" })
                 .sorted()
             self.members = cluster.members.count
+            var store = rows
+            self.revision = RevisionBump.latest(in: &store)
+            self.compactRevision = RevisionBump.compacted(in: &store)
             let (voters, learners) = MemberRows.configuration(rows)
             // etcd 3.4 records no configuration, and a restore can leave that of the former cluster.
             guard !voters.isEmpty, voters.allSatisfy({ cluster.member($0) != nil }) else { return }

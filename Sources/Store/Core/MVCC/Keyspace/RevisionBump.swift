@@ -29,6 +29,12 @@ package enum RevisionBump {
             return true
         }
         // A compaction may have taken the last row, if that was a deletion.
+        return max(latest, self.compacted(in: &store))
+    }
+
+    /// The revision of the store's last compaction; 0 if it had none.
+    package static func compacted<Store: Backend>(in store: inout Store) -> Int64 {
+        var latest: Int64 = 0
         for key in [CompactionRows.scheduledKey, CompactionRows.finishedKey] {
             _ = store.read(.meta, key.span) {
                 latest = max(latest, (try? CompactionRows.revision($0)) ?? 0)
