@@ -170,7 +170,10 @@ let package = Package(
         core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
         // The verdict on a history, for every command.
-        core("Lab/Core/Verdicts", ["Checkers", "Faults", "Histories", "TerminalText"]),
+        core(
+            "Lab/Core/Verdicts",
+            ["Checkers", "ClusterModel", "Faults", "Histories", "TerminalText"]
+        ),
 
         // The workloads' requests as etcd messages, and the simulator.
         core("Lab/Core/WorkloadMessages", ["EtcdAPI", "Histories", "Workloads"]),
@@ -534,7 +537,10 @@ let package = Package(
         ),
         tests(
             "Lab/Runner/ReportsTests",
-            ["Basics", "Checkers", "Faults", "Histories", "Reports", "TerminalText", "Verdicts"],
+            [
+                "Basics", "Checkers", "ClusterModel", "Faults", "Histories", "Reports",
+                "TerminalText", "Verdicts",
+            ],
             exclude: ["Snapshots"]
         ),
         tests(

@@ -2,19 +2,32 @@
 package struct Container: Codable, Hashable, Sendable {
     package struct Probe: Codable, Hashable, Sendable {
         package enum Port: String, Codable, Sendable, CaseIterable { case client, metrics }
+        package enum Role: String, Codable, Sendable, CaseIterable { case startup, liveness }
+
+        /// The reason why a kubelet's request cannot reach the port.
+        package enum Defect: String, Codable, Sendable, CaseIterable {
+            case wrongScheme, noClientCertificate
+        }
 
         /// The check that only opens a TCP connection.
         package static let connect = "connect"
         /// The check that makes a linearizable read, as `etcdctl endpoint health` does.
         package static let read = "read"
+        /// The same through every member, as `etcdctl endpoint health --cluster` does.
+        package static let readAll = "read-all"
+        /// The check that makes a serializable read.
+        package static let localRead = "local-read"
 
-        /// `connect`, `read`, or the path of an HTTP request.
+        /// One of the checks above, or the path of an HTTP request.
         package var check = ""
         package var port = Port.client
         package var initialDelay = Duration.zero
         package var period = Duration.seconds(10)
         package var timeout = Duration.seconds(1)
         package var failureThreshold = 3
+        /// Overrides the container's.
+        package var gracePeriod: Duration?
+        package var defect: Defect?
 
         package init() {}
     }
@@ -27,6 +40,16 @@ package struct Container: Codable, Hashable, Sendable {
     package var gracePeriod = Duration.seconds(30)
 
     package init() {}
+
+    package subscript(role: Probe.Role) -> Probe? {
+        get { role == .startup ? self.startupProbe : self.livenessProbe }
+        set {
+            switch role {
+            case .startup: self.startupProbe = newValue
+            case .liveness: self.livenessProbe = newValue
+            }
+        }
+    }
 
     /// The probe that a starting member must pass.
     package var firstProbe: Probe? { self.startupProbe ?? self.livenessProbe }

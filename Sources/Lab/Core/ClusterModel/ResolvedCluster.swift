@@ -52,6 +52,9 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var release: String?
     /// The flags of the cluster file that a substitute for that release lacks.
     package var omittedFlags: [String]?
+    /// The flags of the cluster file that the copy's release knows only under another name.
+    package var renamedFlags: [String]?
+    package var realCluster: RealCluster?
     package var container: Container?
     /// The system whose members follow those of the store.
     package var system: ReplicatedSystem?

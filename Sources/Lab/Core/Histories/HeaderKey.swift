@@ -5,7 +5,9 @@ package enum HeaderKey: String {
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
     case program, dependencies, kubernetes, apiservers, components, controllerLease
     case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,
-        startLimit, livenessCheck
+        startLimit
+    case livenessCheck, livenessPort, livenessDefect, startupCheck, startupPort, startupDefect
+    case release, flagNames, servesKubernetes, differsIn, assessCommand, advisedCommand
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

@@ -26,6 +26,7 @@ package struct ImportedCluster {
     private var input: Input
     private var members: [Member] = []
     private var keys: [(String, JSONText)] = []
+    private var realCluster = RealCluster()
 
     /// The remarks on the copy, which are also comments in the file.
     package var notes: [String] { self.input.notes }
@@ -41,17 +42,22 @@ package struct ImportedCluster {
         self.members = try self.oneCluster(among: self.input.members())
         try self.checkMissingFiles()
         let count = if let nodes = options.nodes { nodes } else { try self.memberCount() }
+        let release = self.release()
+        if EtcdRelease(release)?.lacks(flag: "feature-gates") == false {
+            for index in self.members.indices { self.members[index].modernizeBuiltInFlags() }
+        }
         var tunings: [Member.Tuning] = []
         for member in self.members { tunings.append(try member.tuning(&self.input)) }
         let security = try self.security(&tunings)
         let (common, members) = self.divide(tunings, among: count)
-        let store = [("release", JSONText.string(self.release()))] + common.keys
+        let store = [("release", JSONText.string(release))] + common.keys
         self.keys = [
             ("apiVersion", .string("tern/v1")), ("kind", .string("Cluster")),
             ("name", .string(options.name)), ("members", members),
         ]
         self.keys += security + [("store", .object(store))]
-        self.addContainer()
+        self.describeRealCluster(besides: tunings.count == count ? tunings : [common])
+        self.addContainer(on: EtcdRelease(release))
         self.addKubernetes(members: count)
     }
 
@@ -61,11 +67,14 @@ package struct ImportedCluster {
         let comments =
             ["A local copy, with the lab's own names, addresses, directories and certificates."]
             + self.notes + (dropped.isEmpty ? [] : ["Dropped: \(dropped.joined(separator: ", "))."])
+        let realCluster = JSONText.object([
+            ("realCluster", RealClusterDescription.keys.document(self.realCluster))
+        ])
         return comments.flatMap {
             TextWrap.wrapped("# " + UnitText.comment($0)).split(separator: "\n")
         }
         .map { "# \($0.drop { "# ".contains($0) })\n" }.joined()
-            + JSONText.object(self.keys).yaml + Self.zonesHint
+            + JSONText.object(self.keys).yaml + realCluster.yaml(inlineFrom: 2) + Self.zonesHint
     }
 
     /// The members of the cluster that `--member` selects, or of the only one.
@@ -237,13 +246,25 @@ package struct ImportedCluster {
         )
     }
 
-    private mutating func addContainer() {
-        let all = self.members.map { $0.container(&self.input) }
+    /// `copied` is the tuning that the file has elsewhere.
+    private mutating func describeRealCluster(besides copied: [Member.Tuning]) {
+        let names = Set(self.members.flatMap(\.flagNames)).filter { name in
+            let variable = ResolvedMember.variable(for: name)
+            return copied.allSatisfy { $0.flags[name] == nil && $0.environment[variable] == nil }
+        }
+        self.realCluster.otherFlags = names.sorted()
+        self.realCluster.servesKubernetes =
+            self.options.addsKubernetes || self.members[0].launch.isControlPlane
+    }
+
+    private mutating func addContainer(on release: EtcdRelease?) {
+        let all = self.members.map { $0.container(on: release, &self.input) }
         if Set(all).count > 1 {
             self.input.note(
                 "The members have different probes or memory limits; the copy has those of the first."
             )
         }
+        self.realCluster.droppedProbes = self.members[0].probeRoles.filter { all[0]?[$0] == nil }
         if let container = all[0] {
             self.keys.append(("container", ContainerDescription.container.document(container)))
         }

@@ -64,7 +64,7 @@ package struct Section {
     package let id: String
     package let title: String
     /// The page's explanation of how to read it.
-    package let lead: String
+    package var lead: String
     package let blocks: [Block]
     /// Whether it is too long for Markdown.
     package var isOnlyInPage = false

@@ -47,7 +47,7 @@ extension VerdictJSON {
         let answers = review.answers.map {
             JSONText.object([
                 ("question", .string($0.question.rawValue)), ("sentence", .string($0.text)),
-                ("isTested", .boolean($0.isTested)),
+                ("status", .string($0.status.rawValue)), ("isTested", .boolean($0.isTested)),
                 ("command", $0.command.map(JSONText.string) ?? .null),
             ])
         }
@@ -55,9 +55,13 @@ extension VerdictJSON {
             JSONText.object([
                 ("kind", .string($0.kind.rawValue)), ("change", .string($0.change)),
                 ("evidence", .string($0.evidence)), ("source", .string($0.source)),
+                ("isInAdvisedFile", .boolean(review.advisedCommand != nil && !$0.edits.isEmpty)),
             ])
         }
-        return [("answers", .array(answers)), ("advice", .array(advice))]
+        return [
+            ("answers", .array(answers)), ("advice", .array(advice)),
+            ("advisedCommand", review.advisedCommand.map(JSONText.string) ?? .null),
+        ]
     }
 
     /// Further fields of a fault.

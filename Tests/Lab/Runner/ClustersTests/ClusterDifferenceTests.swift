@@ -47,6 +47,7 @@ import Testing
         changes["dependencies"] = "dependencies: [{name: db, command: [sleep, 1]}]"
         changes["data"] = "data: 1MB"
         changes["zones"] = "zones: {names: [a]}"
+        changes["realCluster"] = "realCluster: {servesKubernetes: true}"
         changes["syncTime"] = "syncTime: 1ms"
         changes["container"] = "container: {memoryLimit: 1GiB}"
         changes["store.release"] = "store: {release: unknown}"
@@ -78,7 +79,9 @@ import Testing
         switch shape {
         // These are compared as a whole.
         case _
-        where ["profile", "dependencies", "zones", "kubernetes", "container", "system"].contains(
+        where [
+            "profile", "dependencies", "zones", "kubernetes", "container", "system", "realCluster",
+        ].contains(
             path.last
         ):
             [path.joined(separator: ".")]

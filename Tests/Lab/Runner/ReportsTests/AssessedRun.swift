@@ -12,6 +12,7 @@ struct AssessedRun {
     private var faults = 0
     /// The error of the request that hangs.
     var error = "timeout"
+    var results: [ExpectationResult] = []
 
     init(_ header: KeyValuePairs<String, String> = [:]) {
         self.history.header = header.map { .init($0.key, $0.value) }
@@ -28,10 +29,15 @@ struct AssessedRun {
     }
 
     /// The heal is confirmed 300 ms after its request, and IDs descend.
-    mutating func fault(_ words: String, on targets: [String], _ time: Range<Int64>) throws {
+    mutating func fault(
+        _ words: String,
+        on targets: [String],
+        _ time: Range<Int64>,
+        outcome: FaultRecord.Outcome = .effective
+    ) throws {
         self.faults += 1
         let (start, end) = (time.lowerBound * 1_000_000, time.upperBound * 1_000_000)
-        let record = FaultRecord(
+        var record = FaultRecord(
             id: 100 - self.faults,
             fault: try Fault(parsing: words),
             resolved: targets,
@@ -40,6 +46,7 @@ struct AssessedRun {
             effectiveStart: start,
             effectiveEnd: end + 300_000_000
         )
+        record.outcome = outcome
         self.add(FaultStateEvent(record, origin: 0), at: time.upperBound)
         for member in targets where record.fault.kind == .pause {
             self.add(MemberStateEvent(.paused, of: member), at: time.lowerBound)
@@ -81,8 +88,15 @@ struct AssessedRun {
             }
         }
         history.events.sort { $0.time < $1.time }
+        let hasRestore = !history.events(of: RestoreEvent.self).isEmpty
+        let restores = hasRestore ? Judgement(of: history, held: Expectations()).restores : []
         return RunReport(
-            Judgement(course: RunCourse(of: history), outcome: CheckOutcome()),
+            Judgement(
+                course: RunCourse(of: history),
+                outcome: CheckOutcome(),
+                results: self.results,
+                restores: restores
+            ),
             details: RunDetails()
         )
     }

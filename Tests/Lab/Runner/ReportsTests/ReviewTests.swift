@@ -1,3 +1,4 @@
+import ClusterModel
 import Histories
 import Reports
 import Testing
@@ -47,15 +48,30 @@ import Verdicts
         try #require(report.assessment.review?.answers.first { $0.question == question })
     }
 
-    @Test(arguments: [
-        ([:], []), (["zones": ""], []), (["zones": "n1=a n2=a n3=a"], [Advice.Kind.zones]),
-        (["roundTrip": "101000000"], [.electionTimeout]),
-        (["syncTime": "10000000"], [.electionTimeout]),
-        (["quota": "780000000"], [.quota]), (["startLimit": "7000000000"], [.startupProbe]),
-        (["memoryLimit": "350000000"], [.memoryLimit]),
-        (["livenessCheck": "/health"], [.livenessProbe]), (["livenessCheck": "/livez"], []),
-        (["skipsSyncs": "yes", "zones": "n1=a n2=a n3=b"], [.sync, .zones]),
-    ])
+    @Test(
+        arguments: [
+            ([:], []), (["zones": ""], []), (["zones": "n1=a n2=a n3=a"], [Advice.Kind.zones]),
+            (["roundTrip": "101000000"], [.electionTimeout]),
+            (["syncTime": "10000000"], [.electionTimeout]),
+            (["quota": "780000000"], [.quota]), (["startLimit": "7000000000"], [.startupProbe]),
+            (["memoryLimit": "350000000"], [.memoryLimit]),
+            (["livenessCheck": "/health"], [.livenessProbe]), (["livenessCheck": "/livez"], []),
+            (["livenessCheck": "/readyz"], [.livenessProbe]),
+            (["livenessCheck": "/readyz/serializable_read"], []),
+            (["livenessCheck": "/readyz?exclude=linearizable_read"], []),
+            (["livenessCheck": "/health?serializable=true"], [.livenessProbe]),
+            (["livenessCheck": "/livez", "release": "3.5.10"], [.livenessProbe]),
+            (["livenessCheck": "/livez", "livenessDefect": "wrongScheme"], [.livenessProbe]),
+            (["livenessCheck": "read-all"], [.livenessProbe]),
+            (["livenessCheck": "local-read"], []),
+            (["startupCheck": "/health"], [.startupProbe]), (["startupCheck": "/readyz"], []),
+            (["release": "3.5.5"], [.release]), (["release": "3.5.6"], []),
+            (["release": "3.4.20"], []),
+            (["autoCompaction": "no", "servesKubernetes": "no"], [.compaction]),
+            (["autoCompaction": "no", "servesKubernetes": "yes"], []),
+            (["skipsSyncs": "yes", "zones": "n1=a n2=a n3=b"], [.sync, .zones]),
+        ] as [([String: String], [Advice.Kind])]
+    )
     func `each defect gets its advice, and a sound cluster none`(
         _ header: [String: String],
         _ kinds: [Advice.Kind]
@@ -75,6 +91,52 @@ import Verdicts
         #expect(self.advice(run) == kinds)
     }
 
+    @Test(arguments: [("0", [Advice.Kind.compaction]), ("10", [.compaction]), ("5000", [])])
+    func `a snapshot shows whether a client compacts`(
+        _ compacted: String,
+        _ kinds: [Advice.Kind]
+    ) throws {
+        var run = try self.run(["autoCompaction": "no"])
+        try self.addSnapshot(
+            ["size": "1", "revision": "6000", "compactRevision": compacted],
+            to: &run
+        )
+        #expect(self.advice(run) == kinds)
+    }
+
+    @Test(arguments: [("3.5.25", [Advice.Kind.memberRecords]), ("3.5.26", [])])
+    func `the real release decides on wrong member records`(
+        _ release: String,
+        _ kinds: [Advice.Kind]
+    ) throws {
+        var run = try self.run(["release": release])
+        try self.addSnapshot(["size": "1", "falseLearners": "1"], to: &run)
+        #expect(self.advice(run) == kinds)
+    }
+
+    @Test(arguments: [
+        ("3.4.23", "/metrics"), ("3.4.29", "/livez"), ("3.7.1", "/livez"), ("unknown", "/metrics"),
+        ("3.5.10", "/health?exclude=NOSPACE&serializable=true"),
+    ])
+    func `the advised probe is one that the release has`(_ release: String, _ path: String) throws {
+        let report = try self.run([
+            "release": release, "livenessCheck": "/health", "advisedCommand": "tern run it",
+        ]).report()
+        #expect(report.assessment.review?.edits == [.setCheck(.liveness, path: path)])
+        #expect(report.text(as: .markdown).contains("To assess it: tern run it"))
+        #expect(self.advice(try self.run(["release": release, "livenessCheck": path])) == [])
+    }
+
+    @Test func `the controllers pause while the active one is frozen`() throws {
+        var run = try self.run(["apiservers": "api1", "components": "api1 one two"])
+        run.add(ComponentEvent(.acquiredLease, of: "one"), at: 0)
+        run.add(ComponentEvent(.paused, of: "one"), at: 1_000)
+        run.add(ComponentEvent(.acquiredLease, of: "two"), at: 2_500)
+        run.add(ComponentEvent(.resumed, of: "one"), at: 3_000)
+        let answer = try self.answer(.kubernetes, run.report(through: ["api1"]))
+        #expect(answer.text.contains("the controllers pause for up to 1.50 s"))
+    }
+
     @Test func `a liveness probe may kill a member that hangs, but no other`() throws {
         var run = try self.run()
         run.add(ContainerEvent(.livenessKill, of: "n2", value: 1), at: 2_000)
@@ -90,7 +152,7 @@ import Verdicts
         run.add(ContainerEvent(.answered, of: "n3", value: 11_500_000_000), at: 17_500)
         let advice = try #require(run.report().assessment.review?.advice)
         #expect(
-            advice.map(\.kind) == [.livenessProbe] && advice[0].change.contains("needs no quorum")
+            advice.map(\.kind) == [.livenessProbe] && advice[0].evidence.contains("It killed n3")
         )
     }
 
@@ -108,7 +170,7 @@ import Verdicts
     @Test func `an answer has the figure of its row, or the command that tests it`() throws {
         let report = try self.run().report(hang: 1_000..<2_000)
         #expect(
-            try self.answer(.failures, report).text.hasPrefix(
+            try self.answer(.failures, report).text.contains(
                 "If a member fails, writes stop for up to 1.00 s."
             )
         )
@@ -120,7 +182,7 @@ import Verdicts
         let upgrade = try self.answer(.upgrade, report)
         #expect(!upgrade.isTested && upgrade.command == "tern run assess --upgrade-to VERSION")
         // No check has run on this history.
-        #expect(try !self.answer(.data, report).isTested)
+        #expect(try self.answer(.data, report).status == .undecided)
     }
 
     @Test func `an outage from a full quota is not blamed on a step`() throws {
@@ -142,7 +204,7 @@ import Verdicts
             try run.fault(fault, on: ["n3"], start..<start + 2_000)
         }
         #expect(
-            try self.answer(.disk, run.report()).text.hasPrefix(
+            try self.answer(.disk, run.report()).text.contains(
                 "On a follower, syncs of 900 ms cause neither"
             )
         )

@@ -439,11 +439,10 @@ private struct Sweep {
         _ explanation: Explanation
     ) -> Undecided {
         let violation = explanation.violation(mismatch)
-        let named = chosen.map { String($0) }.joined(separator: ", ")
         return Undecided(
             sentence: "The search could not determine within \(self.options.searchStepsMax) steps "
                 + "which operations with an unknown outcome took effect near revision "
-                + "\(mismatch.revision) (last tried: \(named)). Remaining mismatch: "
+                + "\(mismatch.revision). Remaining mismatch: "
                 + violation.detail,
             operations: chosen + violation.witness.filter { !chosen.contains($0) }
         )

@@ -6,7 +6,9 @@ package struct ComponentCourse: Sendable {
     package let name: String
     /// Ascending, and without its freezes and the shutdown at the end of the run.
     package let changes: [(time: Int64, change: ComponentEvent.Change)]
-    /// The times in which it was frozen while it held its lease, and for so long that the lease expired.
+    /// The times in which it was frozen while it held its lease.
+    let freezes: [Range<Int64>]
+    /// Those that were so long that the lease expired.
     package let expiries: [Range<Int64>]
     /// Whether it was frozen for so long that the lease may have expired.
     let mayHaveExpired: Bool
@@ -23,6 +25,7 @@ package struct ComponentCourse: Sendable {
         }.map { $0.time..<max($0.time, $1) }
         self.name = name
         self.changes = changes
+        self.freezes = freezes
         guard let lease = course.setup.controllerLease else {
             // Older histories have neither the lease's duration nor the freezes.
             self.expiries = []
@@ -71,5 +74,24 @@ package struct ControllerGap: Sendable {
         }
         if let since, since < end { gaps.append(ControllerGap(time: since..<end, isClosed: false)) }
         return gaps
+    }
+
+    /// The gaps that begin with a freeze of the active controller-manager.
+    ///
+    /// Such a gap ends when another one takes over, or else with the freeze. If the resumed process then
+    /// gives up its lease within `leaseDuration`, it lasts until the end of that gap too.
+    static func ofFreezes(in assessment: Assessment, leaseDuration: Int64) -> [ControllerGap] {
+        let acquisitions = assessment.components.flatMap(\.changes)
+            .filter { $0.change == .acquiredLease }.map(\.time)
+        return assessment.components.flatMap(\.freezes).map { freeze in
+            if let takeover = acquisitions.filter({ freeze.contains($0) }).min() {
+                return ControllerGap(time: freeze.lowerBound..<takeover, isClosed: true)
+            }
+            let next = assessment.controllerGaps.first {
+                (0...leaseDuration).contains($0.time.lowerBound - freeze.upperBound)
+            }
+            let end = next?.time.upperBound ?? freeze.upperBound
+            return ControllerGap(time: freeze.lowerBound..<end, isClosed: next?.isClosed ?? true)
+        }
     }
 }

@@ -9,6 +9,8 @@ package struct ContainerEvent: RunEvent, Hashable, Codable {
         case peak
         /// A probe ended a process that had never passed it; the value is the time since its start.
         case startKill
+        /// The same for a process that was serving requests, and so had finished its start.
+        case probeKill
         /// The liveness probe ended a process that had started; the value is the time since its start.
         case livenessKill
         /// The value is the memory that exceeded the limit.
@@ -43,6 +45,7 @@ package struct ContainerEvent: RunEvent, Hashable, Codable {
         switch self.kind {
         case .answered, .peak: nil
         case .startKill: "by a probe while it was starting"
+        case .probeKill: "by a probe that kept failing after its start"
         case .livenessKill: "by its liveness probe"
         case .memoryKill: "for exceeding its memory limit"
         }

@@ -15,6 +15,9 @@ package struct SnapshotEvent: RunEvent, Hashable, Decodable {
     package let falseLearners: Int
     /// The records of members that Raft does not know.
     package let unknownMembers: Int
+    /// The store revision, and that of the last compaction or 0; older histories lack both.
+    package let revision: Int64?
+    package let compactRevision: Int64?
 
     package init?(_ event: LabEvent) {
         guard let size: Int64 = event.number("size"), (0..<1 << 56).contains(size) else {
@@ -26,13 +29,16 @@ package struct SnapshotEvent: RunEvent, Hashable, Decodable {
         self.members = event.number("members") ?? 0
         self.falseLearners = event.number("falseLearners") ?? 0
         self.unknownMembers = event.number("unknownMembers") ?? 0
+        self.revision = event.number("revision")
+        self.compactRevision = event.number("compactRevision")
     }
 
     package var fields: [LabEvent.Field] {
         .present([
             "size": self.size, "sizeInUse": self.sizeInUse, "alarms": self.alarms,
             "members": self.members, "falseLearners": self.falseLearners,
-            "unknownMembers": self.unknownMembers,
+            "unknownMembers": self.unknownMembers, "revision": self.revision,
+            "compactRevision": self.compactRevision,
         ])
     }
 }

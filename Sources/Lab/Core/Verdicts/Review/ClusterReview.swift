@@ -1,43 +1,7 @@
 import Checkers
+package import ClusterModel
+import Faults
 import Histories
-
-/// The answer of an assessment to one of an operator's questions.
-package struct Answer: Sendable, Hashable {
-    package enum Question: String, Sendable, CaseIterable {
-        case data, failures, maintenance, upgrade, restore, disk, kubernetes
-
-        package var text: String {
-            switch self {
-            case .data: "Is acknowledged data safe?"
-            case .failures: "What happens if a member or a zone is lost?"
-            case .maintenance: "Can we restart, defragment and replace members by day?"
-            case .upgrade: "Is the upgrade safe, and can we go back?"
-            case .restore: "How long does a restore take?"
-            case .disk: "How slow may a disk become?"
-            case .kubernetes: "What does Kubernetes see?"
-            }
-        }
-    }
-
-    package let question: Question
-    package let text: String
-    /// Whether the run has any evidence for it.
-    package let isTested: Bool
-    /// The command that tests the part that this run left out.
-    package let command: String?
-
-    init(
-        _ question: Question,
-        _ sentences: [String?],
-        isTested: Bool = true,
-        command: String? = nil
-    ) {
-        self.question = question
-        self.text = sentences.compactMap(\.self).joined(separator: " ")
-        self.isTested = isTested
-        self.command = command
-    }
-}
 
 /// The conclusions of `tern run assess`: answers and advice, which never change the verdict.
 package struct ClusterReview: Sendable {
@@ -45,33 +9,86 @@ package struct ClusterReview: Sendable {
     package let answers: [Answer]
     /// The most important first.
     package let advice: [Advice]
-    /// The conclusion in one sentence.
+    /// The conclusion in a few words.
     package let summary: String
+    /// The explanation and the remedy if a busy machine has spoiled the times.
+    package let busyNote: String?
     /// The subjects on which the run could give no advice, in sentences.
     package let unknowns: [String]
+    /// The command that assesses `advised.yaml`; nil if the run has no such file.
+    package let advisedCommand: String?
+
+    /// The changes that turn the cluster file into `advised.yaml`, in order.
+    package var edits: [ClusterEdit] { self.advice.flatMap(\.edits) }
 
     init(of judgement: Judgement, _ assessment: Assessment) {
         let evidence = ReviewEvidence(judgement, assessment)
         self.answers = evidence.answers
         self.advice = evidence.advice
-        let changes = Figures.quantity(self.advice.count, "change")
-        let status: String? =
-            switch judgement.status {
-            case .holds: self.advice.isEmpty ? "Nothing needs changing." : nil
+        self.summary = evidence.summary(of: self.answers, self.advice)
+        self.busyNote = evidence.busyNote
+        self.unknowns = evidence.unknowns
+        let hasEdits = self.advice.contains { !$0.edits.isEmpty }
+        self.advisedCommand = hasEdits ? judgement.course.history[.advisedCommand] : nil
+    }
+}
+
+extension ReviewEvidence {
+    fileprivate func summary(of answers: [Answer], _ advice: [Advice]) -> String {
+        func sentence(_ count: Int, _ noun: String, _ predicate: String) -> String? {
+            guard count > 0 else { return nil }
+            return "\(Figures.quantity(count, noun)) \(count == 1 ? "is" : "are") \(predicate)."
+        }
+        let verdict: String? =
+            switch self.judgement.status {
+            case .holds: nil
             case .violated: "The run found a violation."
-            case .inconclusive: "The run is incomplete."
+            case .inconclusive: self.wasBusy ? nil : "The run is inconclusive."
             }
-        let advised =
-            self.advice.isEmpty
-            ? nil : "\(changes) \(self.advice.count == 1 ? "is" : "are") advised."
-        self.summary = [judgement.course.lackOfTolerance, status, advised].compactMap(\.self)
-            .joined(separator: " ")
-        self.unknowns = [
-            judgement.course.setup.zones.isEmpty
-                ? "The placement in zones is unknown, because the cluster file has no zones." : nil,
-            evidence.hasData
-                ? nil
-                : "The database was empty, so start times and memory are lower bounds, and the room under the quota is untested; add --data.",
+        let sentences = [
+            self.wasBusy ? "This machine was busy, so the times are unreliable." : nil,
+            self.course.lackOfTolerance, verdict,
+            sentence(answers.count { $0.status == .no && !$0.question.isOpen }, "answer", "no"),
+            sentence(answers.count { $0.status == .undecided }, "answer", "undecided"),
+            sentence(advice.count, "change", "advised"),
         ].compactMap(\.self)
+        guard sentences.isEmpty else { return sentences.joined(separator: " ") }
+        let hasFailure = answers.contains { $0.status == .no }
+        return hasFailure ? "The cluster failed a step." : "Nothing needs changing."
+    }
+
+    fileprivate var busyNote: String? {
+        guard self.wasBusy else { return nil }
+        let delay = self.course.delay.map { "up to \(SpanText.rounded($0.length)) " } ?? ""
+        let repetition = self.command().map { ": \($0)" } ?? "."
+        return
+            "The lab ran \(delay)late, so the times and the failed requests in this report may be"
+            + " caused by the machine. The answer on data is not affected."
+            + " Stop other work and repeat the run\(repetition)"
+    }
+
+    fileprivate var unknowns: [String] {
+        var sentences: [String] = []
+        if self.setup.zones.isEmpty {
+            sentences.append(
+                "The placement in zones is unknown, because the cluster file has no zones."
+            )
+        }
+        if !self.hasData {
+            sentences.append(
+                "The database was empty, so start times and memory are lower bounds, and the room under the quota is untested; add --data."
+            )
+        }
+        if self.lacksCompaction == nil {
+            sentences.append(
+                "The members do not compact their history, and only a snapshot shows whether a client does."
+            )
+        }
+        if self.wasBusy, self.setup.startLimit != nil {
+            sentences.append(
+                "The timing of the probes is not judged, because this machine was busy."
+            )
+        }
+        return sentences
     }
 }

@@ -1,232 +1,211 @@
 import Checkers
+import ClusterModel
 import Faults
 import Histories
 
 extension ReviewEvidence {
-    /// The share of failed requests below which a busy machine may be the cause.
+    /// The share of failed requests that maintenance may cause.
     private static let noticeableShare = 0.01
 
     var answers: [Answer] {
         [
             self.data, self.failures, self.maintenance, self.upgrade, self.restore, self.disk,
             self.kubernetes,
-        ]
+        ].map(self.answer(from:))
     }
 
-    /// The way to test what this run did not reach.
-    private var repetition: String? {
-        self.command().map { (self.advice.isEmpty ? "" : "make the changes below, then ") + $0 }
-    }
-
-    /// The answer to a question of which no step has a result.
-    private func open(_ question: Answer.Question, _ mishap: String?, _ omission: String?) -> Answer
-    {
-        Answer(
-            question,
-            [mishap ?? "Not tested, because \(omission ?? "no client made a request")."],
-            isTested: mishap != nil,
-            command: mishap == nil && self.judgement.status != .holds ? self.repetition : nil
-        )
-    }
-
-    /// Whether the checks have shown that no acknowledged write was lost or misread.
     private var isDataIntact: Bool {
-        self.judgement.status != .violated && self.judgement.missingWrites == 0
-            && self.judgement.results.contains { $0.name == "linearizable" && $0.status == .holds }
+        self.doubtOfChecks(onDataOnly: true) == nil && self.judgement.missingWrites == 0
     }
 
-    private var data: Answer {
-        let violation =
-            self.judgement.status == .violated
-            ? "The run found a violation: \(self.judgement.reason)" : nil
-        if self.course.setup.skipsSyncs {
-            let cause =
-                "No. With unsafe-no-fsync the members never sync, so a power loss can lose acknowledged writes."
-            let lost = self.judgement.missingWrites.flatMap {
-                $0 > 0 ? "This run lost \(Figures.count($0))." : nil
-            }
-            return Answer(.data, [cause, lost ?? violation])
-        }
-        if let violation {
-            let isLost = self.judgement.missingWrites ?? 0 > 0
-            return Answer(.data, [isLost ? "No." : "That is not shown.", violation])
-        }
-        guard self.isDataIntact, !self.trials(.member).isEmpty else {
-            return Answer(
-                .data,
-                ["Not tested, because the run is incomplete."],
-                isTested: false,
-                command: self.repetition
+    private var data: AnswerDraft {
+        // A late lab can spoil single failures, so the answer needs only one of them beside the power loss.
+        let hasPowerLoss = !self.trials(.power).isEmpty
+        var draft = AnswerDraft(.data, needing: hasPowerLoss ? [.power] : [.member, .power])
+        if self.setup.skipsSyncs {
+            draft.objections.append(
+                "With unsafe-no-fsync the members never sync, so a power loss can lose acknowledged writes."
             )
         }
-        let checked =
-            "No failure lost an acknowledged write (\(Figures.count(self.course.workloadWrites)) checked)"
-        guard self.trials(.power).isEmpty else {
-            return Answer(.data, ["Yes. \(checked), not even a power loss of all members."])
+        let violated = self.judgement.results.first {
+            $0.status == .violated && Self.dataChecks.contains($0.name)
         }
-        let power =
-            self.mishap(.power)
-            ?? "A power loss was not tested, because \(self.omission(.power) ?? "the load had ended")."
-        return Answer(
-            .data,
-            ["\(checked).", power],
-            command: self.judgement.status == .holds ? nil : self.repetition
-        )
+        if let lost = self.judgement.missingWrites, lost > 0 {
+            draft.objections.append(
+                "This run lost \(Figures.quantity(lost, "acknowledged write"))."
+            )
+        } else {
+            draft.objections.append(violated?.statement)
+        }
+        draft.objections.append(self.knownBugs?.evidence)
+        draft.doubts.append(self.doubtOfKnownBugs)
+        if self.trials(.member).isEmpty {
+            draft.doubts.append("No failure of a member was tested.")
+        }
+        if self.isDataIntact {
+            let count = Figures.count(self.course.workloadWrites)
+            let power = hasPowerLoss ? ", not even a power loss of all members" : ""
+            draft.figures = [
+                "No failure in this run lost an acknowledged write (\(count) checked)\(power)."
+            ]
+        }
+        return draft
     }
 
-    private var failures: Answer {
-        let (members, zones) = (self.trials(.member), self.trials(.zone))
-        let mishap = self.mishap(.member, .zone)
+    private var failures: AnswerDraft {
+        var draft = AnswerDraft(.failures, needing: [.member, .zone])
+        draft.objections = [self.probeObstacle]
         if let lack = self.course.lackOfTolerance {
-            return Answer(
-                .failures,
-                [lack, "All writes stop until the failed member is back.", mishap]
+            draft.objections += [lack, "All writes stop until the failed member is back."]
+            return draft
+        }
+        if self.cluster.container.livenessProbe?.check == Container.Probe.readAll {
+            draft.objections.append("While one member is down, the liveness probe fails on all.")
+        }
+        let members = self.trials(.member)
+        draft.figures = [self.pause(in: .member).map { "If a member fails, \($0)." }]
+        if let worst = members.worstForRequests, worst.failures.share > Self.noticeableShare {
+            draft.figures.append(
+                "Until a member is back, up to \(worst.failures.text) of requests fail (\"\(worst.step.title)\")."
             )
         }
-        guard !members.isEmpty else { return self.open(.failures, mishap, self.omission(.member)) }
         let critical = self.course.criticalZones.map(\.name)
-        let zone =
-            if !critical.isEmpty {
-                "If zone \(critical.joined(separator: " or ")) is lost, all writes stop until it is back."
-            } else if !zones.isEmpty {
-                "If a zone is lost, \(zones.pause)."
-            } else {
-                "The loss of a zone was not tested, because \(self.omission(.zone) ?? "the cluster file has no zones")."
+        if self.setup.zones.isEmpty {
+            draft.doubts = [
+                "The loss of a zone was not tested, because the cluster file has no zones."
+            ]
+            draft.command = self.command().map {
+                "add \"zones: {names: [a, b, c]}\" to the cluster file, then \($0)"
             }
-        let worst = members.worstForRequests.flatMap { trial in
-            trial.failures.share < Self.noticeableShare
-                ? nil
-                : "Until it is back, up to \(trial.failures.text) of requests fail (\"\(trial.step.title)\")."
-        }
-        return Answer(
-            .failures,
-            [
-                mishap, "If a member fails, \(members.pause).", worst, zone,
-                self.isDataIntact ? "No write is lost." : nil,
-            ],
-            command: self.course.setup.zones.isEmpty
-                ? self.command().map {
-                    "add \"zones: {names: [a, b, c]}\" to the cluster file, then \($0)"
-                } : nil
-        )
-    }
-
-    private var maintenance: Answer {
-        let all = self.trials(.restart, .defrag, .replace)
-        let mishap = self.mishap(.restart, .defrag, .replace)
-        guard !all.isEmpty else { return self.open(.maintenance, mishap, self.omission(.restart)) }
-        guard self.course.lackOfTolerance == nil else {
-            return Answer(
-                .maintenance,
-                ["No. Every restart loses the quorum, and \(all.pause).", mishap]
+        } else if !critical.isEmpty {
+            draft.objections.append(
+                "If zone \(critical.joined(separator: " or ")) is lost, all writes stop until it is back."
             )
+        } else if self.trials(.zone).contains(where: { $0.fault.fault.has(.interruptsWrites) }) {
+            // The assessment of 0.3.0 did this.
+            draft.doubts = ["The run killed the members of each zone, but a lost zone is silent."]
+        } else {
+            draft.figures.append(self.pause(in: .zone).map { "If a zone is lost, \($0)." })
         }
-        let topics: KeyValuePairs<AssessedStep.Topic, String> = [
-            .restart: "rolling restart", .defrag: "defragmentation",
-            .replace: "follower's replacement",
+        if self.isDataIntact, !members.isEmpty { draft.remarks = ["No write was lost."] }
+        return draft
+    }
+
+    /// The longest write outage on a topic; nil without a complete step, or if a failed one leaves no bound.
+    private func pause(in topic: AssessedStep.Topic) -> String? {
+        let trials = self.trials(topic)
+        let hasFailure = self.attempts([topic]).contains(where: \.hasFailed)
+        return trials.isEmpty || hasFailure ? nil : trials.pause
+    }
+
+    private var maintenance: AnswerDraft {
+        var draft = AnswerDraft(.maintenance, needing: [.restart, .defrag, .replace])
+        draft.objections = [self.probeObstacle]
+        if self.course.lackOfTolerance != nil {
+            draft.objections.append("Every restart loses the quorum.")
+        }
+        let trials = self.trials(.restart, .defrag, .replace)
+        self.limitOutages(of: trials, in: &draft)
+        draft.exceededLimits.append(self.failedRequests(in: trials))
+        draft.figures = [
+            self.pause(in: .restart).map { "In a rolling restart, \($0)." },
+            self.pause(in: .defrag).map { "In a defragmentation, \($0)." },
+            self.pause(in: .replace).map { "In a follower's replacement, \($0)." },
         ]
-        let parts = topics.map { topic, name -> String? in
-            let own = self.trials(topic)
-            guard own.isEmpty else { return "In a \(name), \(own.pause)." }
-            return self.omission(topic).map { "A \(name) was not tested, because \($0)." }
-        }
-        let worst = all.worstForRequests.flatMap {
-            $0.failures.share < Self.noticeableShare
-                ? nil : "Up to \($0.failures.text) of requests fail meanwhile."
-        }
-        let isComplete = self.omission(.restart, .defrag, .replace) == nil && mishap == nil
-        return Answer(
-            .maintenance,
-            [
-                self.refusal(.restart, .defrag, .replace)
-                    ?? (isComplete ? self.consent(to: all) : nil), mishap,
-            ] + parts + [worst]
-        )
+        return draft
     }
 
-    /// Yes, if clients need not wait for longer than their timeout.
-    private func consent(to trials: [Trial]) -> String {
-        guard trials.allSatisfy({ $0.gap == 0 || $0.outage?.isClosed == true }) else {
-            return "No."
-        }
-        return trials.longestGap <= self.course.setup.clientTimeout
-            ? "Yes." : "Only if clients can wait for \(SpanText.rounded(trials.longestGap))."
+    /// A sentence about the step with the most failed requests, if their share is noticeable.
+    private func failedRequests(in trials: [Trial]) -> String? {
+        guard let worst = trials.worstForRequests, worst.failures.share > Self.noticeableShare
+        else { return nil }
+        return "In the step \"\(worst.step.title)\", \(worst.failures.text) of requests fail."
     }
 
-    private var upgrade: Answer {
+    /// Objects to outages above the clients' timeout, or doubts them if the lab's delays explain the excess.
+    private func limitOutages(of trials: [Trial], in draft: inout AnswerDraft) {
+        let timeout = self.setup.clientTimeout
+        let limit = "the clients' timeout of \(SpanText.rounded(timeout))"
+        let kinds = [
+            ("Writes", trials.compactMap(\.outage)), ("Reads", trials.compactMap(\.readOutage)),
+        ]
+        for (requests, outages) in kinds {
+            let isExceeded = outages.contains { outage in
+                let delay = self.course.lateness.share(of: [outage.time])?.length ?? 0
+                return outage.gap - delay > timeout
+            }
+            if isExceeded {
+                draft.exceededLimits.append("\(requests) stop for longer than \(limit).")
+            } else if outages.contains(where: { $0.gap > timeout || ($0.gap > 0 && !$0.isClosed) })
+            {
+                draft.doubts.append("\(requests) may stop for longer than \(limit).")
+            }
+        }
+    }
+
+    private var upgrade: AnswerDraft {
+        var draft = AnswerDraft(.upgrade, needing: [.upgrade, .downgrade])
         let records = self.faultyRecords.map {
             "The snapshot shows \($0). Such records can break an upgrade to etcd 3.6."
         }
-        guard let step = self.assessment.steps.first(where: { $0.topic == .upgrade }) else {
-            return Answer(
-                .upgrade,
-                ["Not tested.", records],
-                isTested: records != nil,
-                command: self.command(adding: "--upgrade-to VERSION")
-            )
+        guard self.assessment.steps.contains(where: { $0.topic == .upgrade }) else {
+            draft.obstacle = "no release was given"
+            draft.remarks = [records]
+            draft.command = self.command(adding: "--upgrade-to VERSION")
+            return draft
         }
-        let (up, down) = (self.trials(.upgrade), self.trials(.downgrade))
-        if let mishap = self.mishap(.upgrade) {
-            return Answer(.upgrade, [self.refusal(.upgrade), mishap, records])
+        draft.objections = self.upgradeObjections
+        draft.doubts = [self.doubtOfUpgrade]
+        if let reached = self.upgradeTarget ?? self.releaseAfterUpgrade, reached.minor >= 6 {
+            if self.snapshot?.falseLearners == 0 {
+                draft.doubts.append(records)
+            } else {
+                draft.objections.append(records)
+            }
         }
-        guard let trial = up.first else { return self.open(.upgrade, nil, self.omission(.upgrade)) }
+        let trials = self.trials(.upgrade, .downgrade)
+        self.limitOutages(of: trials, in: &draft)
+        guard let trial = self.trials(.upgrade).first else { return draft }
         let stores = self.course.timeline.stores(during: trial.row.window)
-        let name =
-            stores.isEmpty
-            ? "In the step \"\(step.title)\""
-            : "In the upgrade from \(stores.joined(separator: " to "))"
-        let back =
-            down.isEmpty
-            ? self.mishap(.downgrade)
-                ?? self.omission(.downgrade).map { "Going back was not tested, because \($0)." }
-            : "Going back works, and \(down.pause)."
-        let reachesNext = !self.version(at: trial.row.window.upperBound).lexicographicallyPrecedes([
-            3, 6,
-        ])
-        let warning = self.snapshot?.falseLearners == 0 ? "Perhaps not yet." : "Not yet."
-        let verdict =
-            records.flatMap { reachesNext ? "\(warning) \($0)" : nil }
-            ?? (self.isDataIntact && !down.isEmpty ? self.consent(to: up + down) : nil)
-        return Answer(
-            .upgrade,
-            [verdict, "\(name), \(up.pause).", back, self.isDataIntact ? "No write is lost." : nil]
-        )
+        let route = stores.isEmpty ? "" : " from \(stores.joined(separator: " to "))"
+        draft.figures = [
+            self.pause(in: .upgrade).map { "In the copy's upgrade\(route), \($0)." },
+            self.pause(in: .downgrade).map { "On the way back, \($0)." },
+            self.failedRequests(in: trials),
+        ]
+        if self.isDataIntact { draft.remarks = ["No write was lost."] }
+        return draft
     }
 
-    private var restore: Answer {
-        guard !self.trials(.restore).isEmpty, let time = self.judgement.restores.first?.timeToResume
-        else {
-            let silence =
-                self.trials(.restore).isEmpty ? nil : "No write succeeded after the restore."
-            return self.open(
-                .restore,
-                self.mishap(.backup, .restore) ?? silence,
-                self.omission(.backup, .restore)
-            )
+    private var restore: AnswerDraft {
+        var draft = AnswerDraft(.restore, needing: [.backup, .restore])
+        guard !self.trials(.restore).isEmpty else { return draft }
+        guard let time = self.judgement.restores.first?.timeToResume else {
+            draft.doubts = ["No write succeeded after the restore."]
+            return draft
         }
         let size =
             self.hasData ? self.assessment.databaseSize.map { Figures.decimalBytes($0.first) } : nil
-        return Answer(
-            .restore,
-            [
-                "A restore of \(size ?? "a nearly empty database") takes \(SpanText.rounded(time)), until the first write succeeds.",
-                "It loses the writes since the backup.",
-            ],
-            command: self.hasData ? nil : self.command(adding: "--data backup.db")
-        )
+        draft.figures = [
+            "A restore of \(size ?? "a nearly empty database") takes \(SpanText.rounded(time)), until the first write succeeds.",
+            "It loses the writes since the backup.",
+        ]
+        draft.command = self.hasData ? nil : self.command(adding: "--data backup.db")
+        return draft
     }
 
-    private var disk: Answer {
-        let mishap = self.mishap(.leaderDisk, .followerDisk)
-        guard !self.trials(.leaderDisk, .followerDisk).isEmpty else {
-            return self.open(.disk, mishap, self.omission(.leaderDisk))
-        }
-        let ladders = [
-            ("the leader", self.trials(.leaderDisk)), ("a follower", self.trials(.followerDisk)),
+    private var disk: AnswerDraft {
+        let hasFollowers = self.course.initialVoters.count > 1
+        var draft = AnswerDraft(
+            .disk,
+            needing: hasFollowers ? [.leaderDisk, .followerDisk] : [.leaderDisk]
+        )
+        draft.figures = [
+            self.limits(of: self.trials(.leaderDisk), on: "the leader"),
+            self.limits(of: self.trials(.followerDisk), on: "a follower"),
+            "A request times out after \(SpanText.rounded(self.setup.clientTimeout)).",
         ]
-        let timeout =
-            "A request times out after \(SpanText.rounded(self.course.setup.clientTimeout))."
-        return Answer(.disk, ladders.map { self.limits(of: $1, on: $0) } + [timeout, mishap])
+        return draft
     }
 
     /// The lowest sync times of a ladder at which requests timed out, and at which the leader was replaced.
@@ -256,41 +235,44 @@ extension ReviewEvidence {
         return "On \(role), \(parts.joined(separator: "; "))."
     }
 
-    private var kubernetes: Answer {
-        guard !self.course.setup.apiservers.isEmpty else {
-            return Answer(
-                .kubernetes,
-                ["Not tested, because no request went through Kubernetes."],
-                isTested: false,
-                command: self.command().map { "tern import --kubernetes, then \($0)" }
-            )
+    private var kubernetes: AnswerDraft {
+        var draft = AnswerDraft(.kubernetes, needing: [.member, .zone])
+        guard !self.setup.apiservers.isEmpty else {
+            draft.obstacle = "no request went through Kubernetes"
+            draft.command = self.command().map { "tern import --kubernetes, then \($0)" }
+            return draft
         }
-        let (members, zones) = (self.trials(.member), self.trials(.zone))
-        guard let worst = members.worstForRequests else {
-            return self.open(.kubernetes, self.mishap(.member), self.omission(.member))
-        }
+        let members = self.trials(.member)
+        let zones = self.trials(.zone)
+        guard let worst = members.worstForRequests else { return draft }
         let zone = zones.worstForRequests.map {
             "If a zone is lost, up to \($0.failures.text) of API requests fail, and \(self.controllerGap(in: zones))."
         }
         let member =
             "If a member fails, up to \(worst.failures.text) of API requests fail, and \(self.controllerGap(in: members))."
-        let single =
-            self.course.setup.managerCount == 1 ? "The copy has only one controller-manager." : nil
         // Only in the stacked topology does a zone take an apiserver with it.
         let isStacked = zones.contains {
-            $0.fault.hit.contains(where: self.course.setup.apiservers.contains)
+            $0.fault.hit.contains(where: self.setup.apiservers.contains)
         }
         let cause =
             isStacked && worst.failures.share >= Self.noticeableShare
             ? "The apiserver on its node stays up, but has no other member to use." : nil
-        return Answer(.kubernetes, [member, cause, zone, single])
+        draft.figures = [member, cause, zone]
+        if self.setup.managerCount == 1 {
+            draft.remarks = ["The copy has only one controller-manager."]
+        }
+        return draft
     }
 
     private func controllerGap(in trials: [Trial]) -> String {
         guard self.assessment.components.contains(where: { $0.holdsLease != nil }) else {
             return "the controllers hold no lease"
         }
-        let gaps = self.assessment.controllerGaps.filter { gap in
+        let freezes = ControllerGap.ofFreezes(
+            in: self.assessment,
+            leaseDuration: self.setup.controllerLease?.duration ?? 0
+        )
+        let gaps = (self.assessment.controllerGaps + freezes).filter { gap in
             trials.contains {
                 ($0.fault.requestedStart..<max($0.fault.requestedStart, $0.row.window.upperBound))
                     .contains(gap.time.lowerBound)

@@ -9,103 +9,131 @@ struct ReviewEvidence {
         let step: AssessedStep
         let fault: FaultRecord
         let row: FaultOutage
-        /// The longest write outage that it caused or that overlaps it.
+        /// The longest outages of writes and of reads that it caused or that overlap it.
         let outage: Outage?
+        let readOutage: Outage?
+        let hasRecovered: Bool
 
-        var gap: Int64 { self.outage?.gap ?? 0 }
         var failures: RequestCount { self.row.failedRequests.application }
+
+        /// Whether the cluster failed it; a fault without effect shows nothing.
+        var hasFailed: Bool {
+            !self.hasRecovered || (self.fault.isOperation && self.fault.outcome != .effective)
+        }
+
+        /// Whether it took effect under load, and ended as planned.
+        var isComplete: Bool { !self.hasFailed && self.fault.tookEffect && self.outage != nil }
     }
 
     let judgement: Judgement
     let assessment: Assessment
+    let cluster: AssessedCluster
     let snapshot: SnapshotEvent?
     let containers: [(time: Int64, event: ContainerEvent)]
     /// The time at which the database reached its quota, after which no step can be measured.
     let quotaTime: Int64?
+    /// Whether the lab had a long delay, or was late for a tenth of a step.
+    let wasBusy: Bool
     private let all: [Trial]
 
     var course: RunCourse { self.judgement.course }
+    var setup: RecordedSetup { self.course.setup }
     var hasData: Bool { self.course.history[.data] != nil }
 
     init(_ judgement: Judgement, _ assessment: Assessment) {
         let course = judgement.course
         self.judgement = judgement
         self.assessment = assessment
+        self.cluster = AssessedCluster(of: course)
         self.snapshot = course.history.events(of: SnapshotEvent.self).first?.event
         self.containers = course.history.events(of: ContainerEvent.self)
         let quotaTime = judgement.firstSpaceRefusal
         self.quotaTime = quotaTime
+        // Steps run one at a time, so a failed recovery belongs to the last one before it.
+        let unrecovered = course.history.events(of: Undecided.self)
+            .filter { $0.event.reason == .noRecovery }
+            .compactMap { doubt in course.faults.lastIndex { $0.requestedStart <= doubt.time } }
         let rows = course.outages.filter { $0.window.upperBound <= quotaTime ?? .max }
         self.all = rows.compactMap { row in
             let fault = course.faults[row.fault]
-            let outages =
-                course.writes.outages.overlapping(row.window) + [row.writeOutage].compactMap(\.self)
+            func longest(_ own: Outage?, _ all: [Outage]) -> Outage? {
+                (all.overlapping(row.window) + [own].compactMap(\.self)).max { $0.gap < $1.gap }
+            }
             return assessment.step(of: fault).map {
                 Trial(
                     step: $0,
                     fault: fault,
                     row: row,
-                    outage: outages.max { $0.gap < $1.gap }
+                    outage: longest(row.writeOutage, course.writes.outages),
+                    readOutage: longest(row.readOutage, course.reads.outages),
+                    hasRecovered: fault.outcome != .notHealed && !unrecovered.contains(row.fault)
                 )
             }
         }
-    }
-
-    /// The steps on these topics that took effect and ended as planned.
-    func trials(_ topics: AssessedStep.Topic...) -> [Trial] {
-        self.all.filter {
-            topics.contains($0.step.topic) && $0.fault.outcome == .effective && $0.outage != nil
+        let hasLateStep = rows.contains { row in
+            let delay = course.lateness.share(of: [row.window])?.length ?? 0
+            return course.lateness.isOverloaded(during: row.window) && delay > row.window.count / 10
         }
+        self.wasBusy = hasLateStep || judgement.undecided.contains { $0.reason == .harnessDelay }
     }
 
-    /// The highest version that a member runs at a time, such as [3, 5, 24]; empty if it is unknown.
-    func version(at time: Int64) -> [Int] {
-        let timeline = self.course.timeline
-        return timeline.members.compactMap { member in
-            timeline.roles(of: member.name).last { $0.time.lowerBound <= time }?.entry.version
-                .split { !$0.isNumber }.compactMap { Int($0) }
-        }.max { $0.lexicographicallyPrecedes($1) } ?? []
+    /// The steps on these topics that were carried out, with any result.
+    func attempts(_ topics: [AssessedStep.Topic]) -> [Trial] {
+        self.all.filter { topics.contains($0.step.topic) }
     }
 
-    /// "No." if the cluster has failed a step on these topics; a step without effect shows nothing.
-    func refusal(_ topics: AssessedStep.Topic...) -> String? {
-        self.all.contains {
-            topics.contains($0.step.topic) && $0.fault.outcome != .effective
-                && ($0.fault.isOperation || $0.fault.outcome == .notHealed)
-        } ? "No." : nil
+    /// The complete steps on these topics.
+    func trials(_ topics: AssessedStep.Topic...) -> [Trial] {
+        self.attempts(topics).filter(\.isComplete)
     }
 
-    /// A sentence about the first step on these topics that went wrong.
-    func mishap(_ topics: AssessedStep.Topic...) -> String? {
-        let own = self.all.filter { topics.contains($0.step.topic) }
-        guard let trial = own.first(where: { $0.fault.outcome != .effective }) else { return nil }
+    /// A sentence about the first step that failed, or else the first that is incomplete.
+    func mishap(among attempts: [Trial]) -> String? {
+        let incomplete = attempts.filter { !$0.isComplete }
+        guard let trial = incomplete.first(where: \.hasFailed) ?? incomplete.first else {
+            return nil
+        }
         let title = "\"\(trial.step.title)\""
         if let kill = self.containers.last(where: {
             trial.row.window.contains($0.time) && $0.event.cause != nil
         })?.event {
             return "The step \(title) failed: \(kill.member) was killed \(kill.cause ?? "")."
         }
-        if trial.fault.isOperation { return "The step \(title) failed." }
-        return trial.fault.outcome == .notHealed
-            ? "The cluster did not recover from the step \(title)."
-            : "The step \(title) did not take effect."
+        if trial.fault.isOperation, trial.fault.outcome != .effective {
+            return "The step \(title) failed."
+        }
+        if !trial.hasRecovered { return "The cluster did not recover from the step \(title)." }
+        return trial.fault.tookEffect
+            ? "No client wrote during the step \(title)."
+            : "The step \(title) was not seen to take effect."
     }
 
-    /// The reason why a step on these topics was not carried out, to follow "because"; nil if all were.
-    func omission(_ topics: AssessedStep.Topic...) -> String? {
-        let missing = self.assessment.steps.filter { step in
+    /// The planned steps on these topics that were not carried out.
+    func missingSteps(_ topics: [AssessedStep.Topic]) -> [AssessedStep] {
+        self.assessment.steps.filter { step in
             topics.contains(step.topic) && !self.all.contains { $0.step == step }
         }
-        guard !missing.isEmpty else { return nil }
-        let stated = self.assessment.notRun.first { missing.map(\.fault).contains($0.step) }
-        return stated?.reason
-            ?? (self.quotaTime == nil
-                ? "the run ended before it" : "the database reached its quota")
     }
 
-    /// The command of this run, with further options.
+    /// The reason for the first missing step on these topics; nil if none is missing.
+    func reasonForOmitting(_ topics: [AssessedStep.Topic]) -> String? {
+        self.missingSteps(topics).first.map(self.reason(forOmitting:))
+    }
+
+    /// The reason why a step was not carried out, to follow "because".
+    func reason(forOmitting step: AssessedStep) -> String {
+        if let stated = self.assessment.notRun.first(where: { $0.step == step.fault }) {
+            return stated.reason
+        }
+        guard self.quotaTime == nil else { return "the database reached its quota" }
+        let later = self.assessment.steps.drop { $0 != step }
+        let hasContinued = self.all.contains { later.contains($0.step) }
+        return hasContinued ? "the lab could not start it" : "the run ended before it"
+    }
+
+    /// The command of this assessment, with further options.
     func command(adding options: String = "") -> String? {
-        self.course.history[.command].map { command in
+        (self.course.history[.assessCommand] ?? self.course.history[.command]).map { command in
             let end = command.firstRange(of: " -- ")?.lowerBound ?? command.endIndex
             return "\(command[..<end])\(options.isEmpty ? "" : " ")\(options)\(command[end...])"
         }
@@ -113,8 +141,6 @@ struct ReviewEvidence {
 }
 
 extension [ReviewEvidence.Trial] {
-    var longestGap: Int64 { self.map(\.gap).max() ?? 0 }
-
     /// The longest write outage, as in "writes stop for up to 1.2 s".
     var pause: String {
         guard let longest = self.compactMap(\.outage).max(by: { $0.gap < $1.gap }), longest.gap > 0

@@ -34,6 +34,10 @@ struct Launch {
     /// The container of a pod, which has the probes, and the pod's grace period.
     var podContainer: YAMLValue?
     var gracePeriod: Duration?
+    /// The flags that the import assumes for a distribution; empty for other launchers.
+    var builtInFlags: [String] = []
+    /// Whether it may have a liveness probe that the input does not show.
+    var hasUnknownProbe = false
     /// Whether it belongs to the control plane of a Kubernetes cluster.
     var isControlPlane = false
     /// Whether its members find each other at run time, so that only the user knows their number.

@@ -40,11 +40,11 @@ enum EtcdFlags {
     private static func stem(_ name: String) -> Substring { name.trimmingPrefix("experimental-") }
 
     static func isTuning(_ name: String) -> Bool {
-        Self.tuning.contains(Self.stem(name)) || MemberStore.gates[name] != nil
+        Self.tuning.contains(Self.stem(name)) || ReleaseTable.gates[name] != nil
     }
     static func isDuration(_ name: String) -> Bool { Self.durations.contains(Self.stem(name)) }
     static func isSwitch(_ name: String) -> Bool {
-        Self.switches.contains(Self.stem(name)) || MemberStore.gates[name] != nil
+        Self.switches.contains(Self.stem(name)) || ReleaseTable.gates[name] != nil
     }
 
     /// Whether the lab gives the copy its own value: a name, an address, a directory or a certificate.

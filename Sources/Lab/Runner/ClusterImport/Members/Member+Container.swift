@@ -2,13 +2,16 @@ import ClusterModel
 import YAMLFiles
 
 extension Member {
+    private static let metricsFlag = "listen-metrics-urls"
+    private static let clientFlags = ["listen-client-urls", "listen-client-http-urls"]
+
     /// The limits of its container; nil if it has none that the lab can enforce.
-    func container(_ input: inout Input) -> Container? {
+    func container(on release: EtcdRelease?, _ input: inout Input) -> Container? {
         var container = Container()
         container.memoryLimit = self.launch.memoryLimit
         container.gracePeriod = self.launch.gracePeriod ?? container.gracePeriod
         let written = ["startupProbe", "livenessProbe"].map { key in
-            self.launch.podContainer?[key].map { (key: key, probe: self.probe($0)) }
+            self.launch.podContainer?[key].map { (key: key, probe: self.probe($0, on: release)) }
         }
         // Without its startup probe, a liveness probe would kill members that the real one spares.
         let lacksStartupProbe = written[0] != nil && written[0]?.probe == nil
@@ -23,8 +26,16 @@ extension Member {
         return container.memoryLimit == nil && container.firstProbe == nil ? nil : container
     }
 
+    /// The probes that it has or may have.
+    var probeRoles: [Container.Probe.Role] {
+        Container.Probe.Role.allCases.filter {
+            self.launch.podContainer?["\($0.rawValue)Probe"] != nil
+                || ($0 == .liveness && self.launch.hasUnknownProbe)
+        }
+    }
+
     /// Nil if the probe asks something else than etcd, or has a value that is no number.
-    private func probe(_ value: YAMLValue) -> Container.Probe? {
+    private func probe(_ value: YAMLValue, on release: EtcdRelease?) -> Container.Probe? {
         var probe = Container.Probe()
         if let command = value[path: "exec.command"] {
             guard let check = self.check(ofCommand: command.words) else { return nil }
@@ -36,10 +47,15 @@ extension Member {
                 let check = value["httpGet"] == nil
                     ? Container.Probe.connect : Self.healthPath(request["path"]?.text ?? "/")
             else { return nil }
-            (probe.check, probe.port) = (check, port)
+            probe.check = check
+            probe.port = port
+            probe.defect = value["httpGet"].flatMap(self.defect(ofRequest:))
         } else {
             return nil
         }
+        // A distribution fits its probes to the release and the ports, in ways that the input does not show.
+        let canPass = probe.defect == nil && !ProbeBehavior(of: probe, on: release).isNotFound
+        guard canPass || self.launch.builtInFlags.isEmpty else { return nil }
         let numbers = [
             "initialDelaySeconds", "periodSeconds", "timeoutSeconds", "failureThreshold",
         ].map { value[$0].map(\.integer) ?? 0 }
@@ -51,6 +67,9 @@ extension Member {
         if known[1] > 0 { probe.period = .seconds(known[1]) }
         if known[2] > 0 { probe.timeout = .seconds(known[2]) }
         if known[3] > 0 { probe.failureThreshold = known[3] }
+        probe.gracePeriod = value["terminationGracePeriodSeconds"]?.integer.map {
+            .seconds(min(max($0, 0), 86_400))
+        }
         return probe
     }
 
@@ -58,21 +77,44 @@ extension Member {
     private static func healthPath(_ path: String) -> String? {
         let path = path.hasPrefix("/") ? path : "/\(path)"
         let pattern =
-            /\/(health|livez|readyz|version|metrics)(\/[a-z_]+)?([?&](serializable=(true|false)|exclude=[A-Za-z_]+|verbose))*/
+            /\/(healthz?|livez|readyz|version|metrics)(\/[a-z_]+)?([?&](serializable=(true|false)|exclude=[A-Za-z_]+|verbose))*/
         return path.wholeMatch(of: pattern) == nil ? nil : path
     }
 
-    private func port(_ value: YAMLValue?) -> Container.Probe.Port? {
+    /// The number of a port that a probe gives by number or by name.
+    private func portNumber(_ value: YAMLValue?) -> String? {
         let named = self.launch.podContainer?["ports"]?.items.first {
             $0["name"]?.text == value?.text
         }
-        guard let number = (named?["containerPort"] ?? value)?.text else { return nil }
-        func listens(_ flag: String) -> Bool {
-            (self[flag] ?? "").split(separator: ",").contains { $0.hasSuffix(":\(number)") }
+        return (named?["containerPort"] ?? value)?.text
+    }
+
+    /// The URLs in some flags that have this port.
+    private func urls(in flags: [String], onPort number: String) -> [Substring] {
+        flags.flatMap { (self[$0] ?? "").split(separator: ",") }.filter {
+            $0.hasSuffix(":\(number)")
         }
-        if listens("listen-metrics-urls") { return .metrics }
-        return listens("listen-client-urls") || listens("listen-client-http-urls")
-            || number == "2379" ? .client : nil
+    }
+
+    private func port(_ value: YAMLValue?) -> Container.Probe.Port? {
+        guard let number = self.portNumber(value) else { return nil }
+        if !self.urls(in: [Self.metricsFlag], onPort: number).isEmpty { return .metrics }
+        let isClientPort =
+            number == "2379" || !self.urls(in: Self.clientFlags, onPort: number).isEmpty
+        return isClientPort ? .client : nil
+    }
+
+    /// Nil if the kubelet's request may reach one of the listeners on its port.
+    private func defect(ofRequest request: YAMLValue) -> Container.Probe.Defect? {
+        guard let number = self.portNumber(request["port"]) else { return nil }
+        let urls = self.urls(in: [Self.metricsFlag] + Self.clientFlags, onPort: number)
+        let schemes = urls.map { String($0.prefix { $0 != ":" }) }
+        let scheme = request["scheme"]?.text.lowercased() ?? "http"
+        let areKnown = (schemes + [scheme]).allSatisfy { $0 == "http" || $0 == "https" }
+        guard areKnown, !schemes.isEmpty else { return nil }
+        guard schemes.contains(scheme) else { return .wrongScheme }
+        // With a trusted CA, etcd demands a certificate even without client-cert-auth.
+        return scheme == "https" && self["trusted-ca-file"] != nil ? .noClientCertificate : nil
     }
 
     /// The check that a command amounts to.
@@ -88,8 +130,31 @@ extension Member {
         if let url = text.firstMatch(of: /(?:curl|wget)\s.*:2379(\/[^\s"']*)/) {
             return Self.healthPath(String(url.1))
         }
-        guard text.contains("etcdctl") else { return nil }
-        if text.contains(/--consistency[= ]["']?s/) { return "/health?serializable=true" }
+        return text.contains("etcdctl") ? self.check(ofEtcdctl: text) : nil
+    }
+
+    /// The endpoints that a command of etcdctl is given; nil if the input does not show their number.
+    private func endpoints(ofEtcdctl text: String) -> [Substring]? {
+        let written = text.matches(of: /(?:--endpoints[= ]|ETCDCTL_ENDPOINTS=)(\S+)/).map {
+            String($0.1)
+        }
+        let list =
+            written.isEmpty
+            ? self.launch.variables["ETCDCTL_ENDPOINTS"] ?? "" : written.joined(separator: ",")
+        let expanded = list.replacing(/\$[({]?(\w+)[)}]?/) {
+            self.launch.variables[String($0.1)] ?? "?"
+        }
+        let endpoints = expanded.split(separator: ",")
+        // An unresolved variable without a port beside it may hold any number of them.
+        return endpoints.allSatisfy { $0.contains(":") } ? endpoints : nil
+    }
+
+    private func check(ofEtcdctl text: String) -> String? {
+        guard let endpoints = self.endpoints(ofEtcdctl: text) else { return nil }
+        if endpoints.count > 1 || text.contains(/--cluster(?!=false|-)/) {
+            return text.contains(/endpoint\s+health/) ? Container.Probe.readAll : nil
+        }
+        if text.contains(/--consistency[= ]["']?s/) { return Container.Probe.localRead }
         if text.contains(/endpoint\s+health|\sget\s|cluster-health/) { return Container.Probe.read }
         return text.contains(/endpoint\s+status/) ? "/version" : nil
     }

@@ -52,7 +52,7 @@ extension Member {
                 tuning.flags[name] = value
             }
         }
-        tuning.splitFeatureGates()
+        tuning.removeOverriddenFlags()
         for (name, value, _) in self.launch.variables.exported where !name.hasPrefix("ETCD_") {
             if Self.runtime.contains(name), value.wholeMatch(of: /[\w.]+/) != nil {
                 tuning.environment[name] = value
@@ -63,6 +63,15 @@ extension Member {
             }
         }
         return tuning
+    }
+
+    /// The names of its flags. A variable counts only if it is known to stand for one.
+    var flagNames: [String] {
+        let flags = self.settings.filter { name, setting in
+            let isKnown = EtcdFlags.isCommon("--\(name)") || ReleaseTable.flags[name] != nil
+            return !setting.value.isEmpty && (setting.variable == nil || isKnown)
+        }
+        return flags.keys.filter { $0.wholeMatch(of: /[a-z0-9]+(-[a-z0-9]+)*/) != nil }
     }
 
     func security(of port: MemberPort) throws(YAMLError) -> Security {
@@ -121,20 +130,13 @@ extension Member {
 }
 
 extension Member.Tuning {
-    /// The lab translates the older form of a feature gate for every release.
-    fileprivate mutating func splitFeatureGates() {
-        var gates: [Substring] = []
-        for gate in self.flags["feature-gates"]?.split(separator: ",") ?? [] {
-            if let flag = MemberStore.gates.first(where: { gate.hasPrefix("\($0.value)=") }) {
-                self.flags[flag.key] = String(gate.dropFirst(flag.value.count + 1))
-            } else {
-                gates.append(gate)
-            }
+    /// A distribution's default has the old name, and the user's value may have the new one.
+    fileprivate mutating func removeOverriddenFlags() {
+        let gates = self.flags["feature-gates"]?.split(separator: ",") ?? []
+        for (name, gate) in ReleaseTable.gates
+        where gates.contains(where: { $0.hasPrefix("\(gate)=") }) {
+            self.flags[name] = nil
         }
-        self.flags["feature-gates"] = gates.isEmpty ? nil : gates.joined(separator: ",")
-        // A distribution's default has the old name, and the user's value may have the new one.
-        for name in self.flags.keys where self.flags["experimental-\(name)"] != nil {
-            self.flags["experimental-\(name)"] = nil
-        }
+        for name in self.flags.keys { self.flags["experimental-\(name)"] = nil }
     }
 }

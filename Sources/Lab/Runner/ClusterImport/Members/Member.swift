@@ -47,6 +47,24 @@ struct Member {
         self.settings[name].flatMap { $0.value.isEmpty ? nil : $0.value }
     }
 
+    /// Gives the flags that are assumed for a distribution the form that they have from etcd 3.6 on.
+    mutating func modernizeBuiltInFlags() {
+        let newest = EtcdRelease("3.\(ReleaseTable.minors.upperBound)")
+        for (name, setting) in self.settings.sorted(by: { $0.key < $1.key }) {
+            let old = ServerFlag(name, setting.value)
+            let isRepeatedByUser = self.launch.words.count { $0 == old.argument } > 1
+            guard self.launch.builtInFlags.contains(old.argument), !isRepeatedByUser,
+                let new = newest?.replacement(for: old)
+            else { continue }
+            self.settings[name] = nil
+            if self[new.name] == nil {
+                self.settings[new.name] = Setting(value: new.value, position: setting.position)
+            } else if let gate = ReleaseTable.gates[name], self[new.name]?.contains(gate) == false {
+                self.settings[new.name]?.value += ",\(new.value)"
+            }
+        }
+    }
+
     /// The tuning and the TLS settings that another member has with another value, or lacks.
     func differences(from other: Member) -> [String] {
         let tuning = Set(self.settings.keys).union(other.settings.keys).filter {

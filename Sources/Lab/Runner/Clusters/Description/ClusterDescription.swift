@@ -244,6 +244,15 @@ package enum ClusterDescription {
             write: { $0.container.map(ContainerDescription.container.document) }
         )
         keys.add(
+            "realCluster",
+            RealClusterDescription.keys.shape,
+            "Facts of the real cluster that this file copies, for an assessment.",
+            check: {
+                $0.realCluster = RealClusterDescription.keys.read($1, over: RealCluster(), &$2)
+            },
+            write: { $0.realCluster.map(RealClusterDescription.keys.document) }
+        )
+        keys.add(
             "kubernetes",
             ControlPlane.keys.shape,
             "kube-apiservers and controller-managers on top of the members.",

@@ -55,6 +55,7 @@ extension ClusterSpec {
         same.links = options.links
         asked.links = self.effectiveLinks(same)
         asked.openFilesCeiling = running.openFilesCeiling
+        asked.renamedFlags = running.renamedFlags
         asked.isInstalled = running.isInstalled
         asked.diskInterception = running.diskInterception
         if asked.version == nil { asked.binary = running.binary }

@@ -38,6 +38,7 @@ extension ClusterSpec {
     ///
     /// A substitute for the real cluster's release runs without the file's flags that it lacks.
     func checkFlags(of cluster: inout ResolvedCluster) throws -> [YAMLProblem] {
+        cluster.adaptFlagsOfCopy()
         var problems: [YAMLProblem] = []
         var omitted: Set<String> = []
         var seen: Set<[String]> = []

@@ -107,6 +107,7 @@ extension ClusterSpec {
         cluster.openFilesCeiling = settings.openFilesMax
         (cluster.profile, cluster.system) = (self.store.profile, system)
         (cluster.release, cluster.container) = (self.store.release, self.container)
+        cluster.realCluster = self.realCluster
         cluster.dependencies =
             self.dependencies.isEmpty
             ? nil : self.dependencies.map { $0.placed(besides: self.file) }

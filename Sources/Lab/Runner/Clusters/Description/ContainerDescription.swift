@@ -45,8 +45,8 @@ package enum ContainerDescription {
 
     private static let checkForm = YAMLText(
         "a check",
-        pattern: "connect|read|/[!-~]*",
-        rule: "connect, read, or a path such as /livez"
+        pattern: "connect|read-all|read|local-read|/[!-~]*",
+        rule: "connect, read, read-all, local-read, or a path such as /livez"
     )
 
     private static let probe = FileKeys<Container.Probe, Container.Probe>(
@@ -57,7 +57,7 @@ package enum ContainerDescription {
             "check",
             .text(Self.checkForm),
             required: true,
-            "The path of an HTTP request, connect for a TCP connection, or read for a linearizable read.",
+            "The path of an HTTP request, connect for a TCP connection, read for a linearizable read, read-all for one through every member, or local-read for a serializable read.",
             read: { $0.check = $1.string ?? "" },
             write: { .string($0.check) }
         )
@@ -95,6 +95,20 @@ package enum ContainerDescription {
             "The number of consecutive failures that end a member. Default: 3.",
             read: { $0.failureThreshold = $1.integer ?? $0.failureThreshold },
             write: { .integer($0.failureThreshold) }
+        )
+        keys.add(
+            "gracePeriod",
+            .duration,
+            "The time between SIGTERM and SIGKILL after this probe has failed. Default: the container's.",
+            read: { $0.gracePeriod = $1.duration },
+            write: { $0.gracePeriod.map { .string(SpanText.whole($0)) } }
+        )
+        keys.add(
+            "defect",
+            .choice(Container.Probe.Defect.allCases.map(\.rawValue)),
+            "The reason why a kubelet cannot reach the port, so that every check fails. Default: none.",
+            read: { $0.defect = $1.word() },
+            write: { $0.defect.map(JSONText.word) }
         )
     }
 

@@ -2,39 +2,29 @@ package import ClusterModel
 
 /// etcd 3.6 gave its experimental flags new names, and 3.7 removed the old ones. `ternd` accepts both.
 extension MemberStore {
-    /// The flags that only lost their prefix.
-    private static let graduated: Set<String> = [
-        "bootstrap-defrag-threshold-megabytes", "compact-hash-check-time", "compaction-batch-limit",
-        "compaction-sleep-interval", "corrupt-check-time", "distributed-tracing-address",
-        "distributed-tracing-instance-id", "distributed-tracing-sampling-rate",
-        "distributed-tracing-service-name", "downgrade-check-time", "enable-distributed-tracing",
-        "memory-mlock", "peer-skip-client-san-verification", "snapshot-catchup-entries",
-        "warning-apply-duration", "warning-unary-request-duration",
-        "watch-progress-notify-interval",
-    ]
+    /// Its release, if it is etcd.
+    var etcdRelease: EtcdRelease? { self.kind == .etcd ? EtcdRelease(self.version) : nil }
 
-    /// The flags that became feature gates.
-    package static let gates = [
-        "experimental-compact-hash-check-enabled": "CompactHashCheck",
-        "experimental-enable-lease-checkpoint": "LeaseCheckpoint",
-        "experimental-enable-lease-checkpoint-persist": "LeaseCheckpointPersist",
-        "experimental-initial-corrupt-check": "InitialCorruptCheck",
-        "experimental-stop-grpc-service-on-defrag": "StopGRPCServiceOnDefrag",
-        "experimental-txn-mode-write-with-shared-buffer": "TxnModeWriteWithSharedBuffer",
-    ]
-
-    /// A flag under the name that this store accepts.
+    /// A flag under the name that this store accepts; etcd combines repeated `--feature-gates`.
     package func translated(_ flag: ServerFlag) -> ServerFlag {
-        guard self.kind == .etcd, let minor = MinorVersion(self.version)?.minor, minor != 6 else {
-            return flag
+        self.etcdRelease?.replacement(for: flag) ?? flag
+    }
+
+    /// On a release without `--feature-gates`, the older flags for its gates, and then the gates that have none.
+    func splittingGates(of flag: ServerFlag) -> [ServerFlag] {
+        guard flag.name == "feature-gates", self.etcdRelease?.lacks(flag: flag.name) == true else {
+            return [flag]
         }
-        if minor > 6, let gate = Self.gates[flag.name] {
-            // etcd combines repeated --feature-gates.
-            return ServerFlag("feature-gates", "\(gate)=\(flag.value)")
+        var flags: [ServerFlag] = []
+        var rest: [Substring] = []
+        for gate in flag.value.split(separator: ",") {
+            if let older = ReleaseTable.gates.first(where: { gate.hasPrefix("\($0.value)=") }) {
+                flags.append(ServerFlag(older.key, String(gate.dropFirst(older.value.count + 1))))
+            } else {
+                rest.append(gate)
+            }
         }
-        let name = String(flag.name.trimmingPrefix("experimental-"))
-        guard Self.graduated.contains(name) else { return flag }
-        return ServerFlag(minor < 6 ? "experimental-\(name)" : name, flag.value)
+        return flags + (rest.isEmpty ? [] : [ServerFlag(flag.name, rest.joined(separator: ","))])
     }
 
     /// The arguments with which this store checks a member's flags and exits.

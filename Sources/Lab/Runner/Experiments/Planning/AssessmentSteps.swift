@@ -47,18 +47,25 @@ struct AssessmentSteps {
         _ text: String,
         _ topic: AssessedStep.Topic,
         _ title: String,
-        binary: String? = nil,
+        store: MemberStore? = nil,
         syncTime: Duration? = nil,
         votersMin: Int = 1,
         obstacle: String? = nil
     ) throws {
         let words =
-            text.split(separator: " ").map(String.init) + (binary.map { ["--binary", $0] } ?? [])
+            text.split(separator: " ").map(String.init)
+            + (store.map { ["--binary", $0.binary] } ?? [])
         let fault = try Fault(words: words)
         let lack = self.cluster.voters.count < votersMin ? "it needs \(votersMin) voters" : nil
         self.all.append(
             Step(
-                record: AssessedStep("\(fault)", topic, title, syncTime: syncTime?.nanoseconds),
+                record: AssessedStep(
+                    "\(fault)",
+                    topic,
+                    title,
+                    syncTime: syncTime?.nanoseconds,
+                    release: store?.kind.has(.etcdRelease) == true ? store?.version : nil
+                ),
                 fault: fault,
                 obstacle: obstacle ?? lack ?? self.capabilities.obstacle(to: fault)
             )
@@ -82,8 +89,13 @@ struct AssessmentSteps {
             "The leader is cut off from one follower",
             votersMin: 3
         )
+        // A lost zone is silent. Where the lab cannot cut all its links, a pause has the same effect.
+        let canCutZone =
+            self.cluster.zoneNames.count > 1 && self.cluster.nodeComponents.isEmpty
+            && self.capabilities.obstacle(to: .blackhole(.leader)) == nil
+        let silence = canCutZone ? "blackhole" : "pause"
         for zone in self.cluster.zoneNames {
-            try self.add("kill @zone:\(zone)", .zone, "Zone \(zone) is lost")
+            try self.add("\(silence) @zone:\(zone)", .zone, "Zone \(zone) is lost")
         }
         // Without zones, only the loss of each node is sure to hit the active controller-manager.
         for member in self.cluster.members
@@ -131,7 +143,7 @@ struct AssessmentSteps {
                 ? "choose another release" : "etcd upgrades by at most one minor version"
             throw UnfitExperiment(
                 description: (["--upgrade-to: the copy cannot go from \(old) to \(new); \(rule)."]
-                    + self.cluster.differences)
+                    + self.cluster.differences.map(\.sentence))
                     .joined(separator: " ")
             )
         }
@@ -143,7 +155,7 @@ struct AssessmentSteps {
             "upgrade @all\(force)",
             .upgrade,
             "The members go from \(old) to \(new)",
-            binary: target.binary,
+            store: target,
             obstacle: obstacle
         )
         let needsProcedure = (isEmulated ? max(from, 5) : to) > from
@@ -151,7 +163,7 @@ struct AssessmentSteps {
             needsProcedure ? "downgrade\(force)" : "upgrade @all\(force)",
             .downgrade,
             "The members go back from \(new) to \(old)",
-            binary: origin.binary,
+            store: origin,
             obstacle: obstacle
                 ?? (needsProcedure && from < 5
                     ? "the way back to etcd 3.\(from) is the restore of a backup" : nil)

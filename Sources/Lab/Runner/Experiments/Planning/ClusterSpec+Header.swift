@@ -46,7 +46,17 @@ extension ClusterSpec {
             let values = settings(name).map { $0 ?? standard }
             if Set(values).count == 1 { fields.append(.init(name, values[0])) }
         }
-        return fields
+        return fields + HeaderKey.fields([.flagNames: self.flagNames.headerValue])
+    }
+
+    /// The names of the real cluster's flags as they are written, and of the release table's flags that it sets by a variable.
+    private var flagNames: [String] {
+        let flags = (self.store.flags + self.members.flatMap(\.flags)).map(\.name)
+        let variables = (self.store.environment + self.members.flatMap(\.environment)).map(\.name)
+        let setByVariable = ReleaseTable.flags.keys.filter {
+            variables.contains(ResolvedMember.variable(for: $0))
+        }
+        return Set(flags + setByVariable + (self.realCluster?.otherFlags ?? [])).sorted()
     }
 }
 
@@ -64,14 +74,31 @@ extension ResolvedCluster {
             .components: self.componentNames.headerValue,
             .controllerLease: self.kubernetes?.lease.map { "\($0.duration) \($0.retryPeriod)" },
             .controllerManagers: self.kubernetes?.managers.headerValue,
-            .differences: self.differences.isEmpty ? nil : self.differences.joined(separator: " "),
             .quota: self.quota == .max ? nil : "\(self.quota)",
             .roundTrip: self.zonePairs.isEmpty ? nil : "\(self.longestRoundTrip.nanoseconds)",
             .syncTime: self.syncTime.map { "\($0.nanoseconds)" },
             .skipsSyncs: self.skipsSyncs ? "yes" : nil,
             .memoryLimit: self.enforcedContainer?.memoryLimit.map { "\($0)" },
-            .livenessCheck: self.enforcedContainer?.livenessProbe?.check,
             .startLimit: self.enforcedContainer?.startLimit.map { "\($0.nanoseconds)" },
+        ]) + self.realClusterFields
+    }
+
+    private var realClusterFields: [LabEvent.Field] {
+        let differences = self.differences
+        let subjects = CopyDifference.Subject.allCases.filter { subject in
+            differences.contains { $0.subject == subject }
+        }
+        let startup = self.container?.startupProbe
+        let liveness = self.container?.livenessProbe
+        return HeaderKey.fields([
+            .release: self.release,
+            .servesKubernetes: self.realCluster.map { $0.servesKubernetes ? "yes" : "no" },
+            .differences: differences.map(\.sentence).headerValue,
+            .differsIn: subjects.map(\.rawValue).headerValue,
+            .startupCheck: startup?.check, .startupPort: startup?.port.rawValue,
+            .startupDefect: startup?.defect?.rawValue,
+            .livenessCheck: liveness?.check, .livenessPort: liveness?.port.rawValue,
+            .livenessDefect: liveness?.defect?.rawValue,
         ])
     }
 }

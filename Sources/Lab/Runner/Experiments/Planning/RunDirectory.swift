@@ -120,6 +120,8 @@ package struct RunDirectory: Sendable, Hashable {
     package var history: String { self.file("history.jsonl") }
     /// The experiment with everything drawn.
     package var experiment: String { self.file(RunFiles.experiment) }
+    /// The cluster file with the advice of an assessment.
+    package var advised: String { self.file("advised.yaml") }
     package var verdict: String { self.file("verdict.json") }
     package var summary: String { self.file("summary.md") }
     package var junit: String { self.file("junit.xml") }

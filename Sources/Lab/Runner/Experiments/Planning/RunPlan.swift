@@ -90,6 +90,8 @@ package struct RunPlan: Sendable {
     package let directory: RunDirectory
     /// The store flags, for the history's header.
     package let settings: [LabEvent.Field]
+    /// The text of the cluster file at the start of an assessment; nil for other runs.
+    let assessedText: String?
 
     /// Reads and resolves everything, and makes the run's directory.
     package init(_ options: Options) throws {
@@ -113,6 +115,8 @@ package struct RunPlan: Sendable {
             skipsUnsupported: options.skipsUnsupported
         )
         self.experiment = experiment
+        self.assessedText =
+            self.script.assessed.isEmpty ? nil : try StrictYAML.text(ofFile: experiment.clusterFile)
         try draft.checkIsLaunchable()
         try draft.checkPortsAreFree()
         let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
@@ -289,7 +293,7 @@ extension Experiment {
         on cluster: ResolvedCluster
     ) -> [String] {
         var warnings =
-            cluster.differences
+            cluster.differences.map(\.sentence) + [cluster.probeObstacle].compactMap(\.self)
             + (cluster.hasQuorums
                 ? ScheduleForecast(schedule, of: self, on: cluster).sentences : [])
         if !self.isSequential,

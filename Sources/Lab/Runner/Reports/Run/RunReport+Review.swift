@@ -11,9 +11,10 @@ extension RunReport {
     func opening(_ document: Document, with review: ClusterReview) -> Document {
         var page = document
         page.headline = self.title(of: review)
-        page.paragraphs = [self.status == .holds ? "" : self.reason, self.differences].filter {
-            !$0.isEmpty
-        }
+        let isExplained =
+            self.status == .holds || (self.status == .inconclusive && review.busyNote != nil)
+        page.paragraphs = [review.busyNote ?? "", isExplained ? "" : self.reason, self.differences]
+            .filter { !$0.isEmpty }
         (page.figures, page.settings, page.rerunCommand) = ([], [], "")
         let command = Fact(name: "command", value: document.rerunCommand)
         let verdict = Section(
@@ -28,7 +29,13 @@ extension RunReport {
             .facts(document.figures + [command].filter { !$0.value.isEmpty })
         )
         let configuration = Section("configuration", "Configuration", .facts(document.settings))
-        let (evidence, rest) = (["events", "timeline"], document.sections)
+        let evidence = ["events", "timeline"]
+        var rest = document.sections
+        for index in rest.indices
+        where review.busyNote != nil && ["events", "findings"].contains(rest[index].id) {
+            rest[index].lead =
+                "This machine was busy, so these times are unreliable. " + rest[index].lead
+        }
         page.sections =
             [self.section(of: review.answers), self.adviceSection(of: review), configuration]
             .compactMap(\.self)
@@ -46,16 +53,24 @@ extension RunReport {
         let advice = zip(1..., review.advice).flatMap {
             ["\($0). \($1.change)", "   \($1.evidence)"]
         }
-        return ["", self.title(of: review), ""] + answers + ["", "What to change"]
-            + ((advice.isEmpty ? [self.lackOfAdvice] : advice) + review.unknowns).map { "  \($0)" }
+        let opening = [self.title(of: review), review.busyNote].compactMap(\.self)
+        let changes = advice + self.conclusion(of: review) + review.unknowns
+        return [[""], opening, [""], answers, ["", "What to change"], changes.map { "  \($0)" }]
+            .flatMap(\.self)
     }
 
     private func title(of review: ClusterReview) -> String {
         "Assessment of \(self.details.cluster). \(review.summary)"
     }
 
-    private var lackOfAdvice: String {
-        self.status == .holds ? "Nothing." : "No setting is known to be the cause; see the verdict."
+    /// The sentences below the advice, or in its place.
+    private func conclusion(of review: ClusterReview) -> [String] {
+        guard !review.advice.isEmpty else { return ["The assessment found no setting to change."] }
+        guard let command = review.advisedCommand else { return [] }
+        let isComplete = review.advice.allSatisfy { !$0.edits.isEmpty }
+        let changes =
+            isComplete ? "all of this advice" : "the advice that a cluster file can express"
+        return ["advised.yaml follows \(changes). To assess it: \(command)"]
     }
 
     private func section(of answers: [Answer]) -> Section? {
@@ -94,7 +109,7 @@ extension RunReport {
             "advice",
             "What to change",
             .table(Table(heads: ["Change", "Reason"], rows: rows)),
-            .list(rows.isEmpty ? [self.lackOfAdvice] : []),
+            .paragraphs(self.conclusion(of: review)),
             .caption(review.unknowns.joined(separator: " "))
         )
     }

@@ -26,6 +26,10 @@ package struct KnownIssue: Sendable {
         self.matches = matches
     }
 
+    private init(_ bug: ReleaseTable.Bug, matches: @escaping @Sendable (ViolationContext) -> Bool) {
+        self.init(bug.issue, bug.title, fixes: bug.fixes, matches: matches)
+    }
+
     init?(resembling context: ViolationContext) {
         let versions = context.releases
         // Replaced data and users are other causes of wrong data, unless the witness itself shows the cause.
@@ -52,20 +56,16 @@ package struct KnownIssue: Sendable {
         Self(18667, "a failed transaction takes effect", fixes: [.max, .max, .max]) {
             $0.showsFailedTransaction
         },
-        Self(
-            14685,
-            "entries are applied twice after a crash around a defragmentation",
-            fixes: [0, 6]
-        ) {
+        Self(ReleaseTable.repeatedApply) {
             $0.hasCrashAroundDefrag && ($0.isSingleMember ? $0.isAhead : $0.isDivergence)
         },
         Self(17780, "the revision decreases after a crash during a compaction", fixes: [32, 14]) {
             $0.isBehind && $0.hasCompactedDeletion && $0.losesOnlyLastWrites
         },
-        Self(14370, "a single member loses an acknowledged write", fixes: [21, 5]) {
+        Self(ReleaseTable.lossOnSingleMember) {
             $0.isSingleMember && $0.losesOnlyLastWrites
         },
-        Self(13766, "members diverge after a crash during an apply", fixes: [0, 3]) {
+        Self(ReleaseTable.divergenceAfterCrash) {
             $0.isDivergence && $0.hasCrashInApply && !$0.isSingleMember
         },
         Self(20418, "a linearizable read is stale after a pause", fixes: [42, 28, 9]) {

@@ -41,7 +41,7 @@ package struct ExperimentRun: Sendable {
                 : !plan.cluster.storeKind.has(.userProgram) && otherKeys == nil
                     ? "/tern-workload/" : ownPrefix
         )
-        facts.settings += plan.settings + .present(["otherKeys": otherKeys])
+        facts.settings += plan.settings + plan.assessmentFields + .present(["otherKeys": otherKeys])
         facts.ownsCluster = true
         self.session = try RunSession(
             plan.experiment,
@@ -73,6 +73,11 @@ package struct ExperimentRun: Sendable {
         defer { self.delete(privateData) }
         let report = try await self.session.record {
             try await self.runOnNewCluster()
+        }
+        do {
+            try self.plan.writeAdvisedFile(with: report.assessment.review?.edits ?? [])
+        } catch {
+            self.printer.say("warning: advised.yaml could not be written: \(error)")
         }
         try self.tidyData(
             keeps: report.status != .holds && !cluster.hasPrivateData || self.plan.options.keepsData

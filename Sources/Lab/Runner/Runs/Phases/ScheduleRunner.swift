@@ -311,6 +311,10 @@ final class ScheduleRunner: Sendable {
             let record = self.board.snapshot.faults.first {
                 $0.id > earlier && $0.fault == step.fault
             }
+            if record == nil, !self.session.script.assessed.isEmpty {
+                let reason = "the lab could not start it (\(error))"
+                self.recorder.record(UnsupportedEvent(step: "\(step.fault)", reason: reason))
+            }
             self.audit(failureOf: step.fault, "\(error)", record: record)
             return nil
         }

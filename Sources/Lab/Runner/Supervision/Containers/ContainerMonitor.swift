@@ -105,20 +105,30 @@ actor ContainerMonitor {
     }
 
     private func runProbes(on life: Life) async throws {
-        var hasFailed = false
-        if let probe = self.container.startupProbe {
-            hasFailed = try await self.fails(probe, on: life, endsAtSuccess: true)
+        for role in [Container.Probe.Role.startup, .liveness] {
+            guard let probe = self.container[role],
+                try await self.fails(probe, on: life, endsAtSuccess: role == .startup)
+            else { continue }
+            let age = life.age.nanoseconds
+            let kind = await self.kindOfKill(by: probe, of: life)
+            try Task.checkCancellation()
+            return await self.kill(
+                life,
+                kind,
+                age,
+                grace: probe.gracePeriod ?? self.container.gracePeriod
+            )
         }
-        if !hasFailed, let probe = self.container.livenessProbe {
-            hasFailed = try await self.fails(probe, on: life, endsAtSuccess: false)
-        }
-        guard hasFailed else { return }
-        await self.kill(
-            life,
-            self.started.contains(life.member) ? .livenessKill : .startKill,
-            life.age.nanoseconds,
-            grace: self.container.gracePeriod
-        )
+    }
+
+    /// A member that serves a read and still fails its probe, as under an alarm, is not starting.
+    private func kindOfKill(by probe: Container.Probe, of life: Life) async -> ContainerEvent.Kind {
+        guard !self.started.contains(life.member) else { return .livenessKill }
+        var read = Container.Probe()
+        read.check = Container.Probe.read
+        read.timeout = .milliseconds(500)
+        guard await read.passes(on: life.member, self.clients.access) else { return .startKill }
+        return await probe.passes(on: life.member, self.clients.access) ? .startKill : .probeKill
     }
 
     /// Repeats a probe until it reaches its failure threshold.

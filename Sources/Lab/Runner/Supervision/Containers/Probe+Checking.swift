@@ -1,6 +1,7 @@
 import Basics
 import ClusterModel
 import Clusters
+import EtcdAPI
 import EtcdClient
 import HTTP
 import NIOCore
@@ -10,7 +11,7 @@ import Platform
 extension Container.Probe {
     /// Checks a member once, past the link faults, as a kubelet on its own node would.
     func passes(on name: String, _ access: ClusterAccess) async -> Bool {
-        guard let member = access.cluster[name] else { return false }
+        guard self.defect == nil, let member = access.cluster[name] else { return false }
         let metrics = self.port == .metrics ? access.cluster.probedMetricsURL(of: member) : nil
         let url = metrics ?? member.directClientURL
         let group = MultiThreadedEventLoopGroup.singleton
@@ -21,17 +22,17 @@ extension Container.Probe {
                 .connect(host: url.host, port: url.port).get()
             channel?.close(promise: nil)
             return channel != nil
-        case Self.read:
-            let client = access.client(of: member, way: .direct, group: group) {
-                $0.timeout = self.timeout
+        case Self.read, Self.localRead:
+            return await self.reads(through: member, access)
+        case Self.readAll:
+            for other in access.cluster.voters {
+                guard await self.reads(through: other, access) else { return false }
             }
-            let revision = try? await ClusterAdmin.read(through: client)
-            await client.shutdown()
-            return revision != nil
+            return true
         default:
             let response = try? await HTTPClient.get(
                 url,
-                path: self.path(for: access.cluster.store(of: member)),
+                path: access.cluster.path(of: self, on: access.cluster.store(of: member)),
                 tls: metrics == nil ? access.tls(of: member, at: .client) : nil,
                 timeout: timeout,
                 on: group.any()
@@ -40,17 +41,16 @@ extension Container.Probe {
         }
     }
 
-    /// The path of the check, or its equivalent on a release from before etcd 3.5.11.
-    ///
-    /// Those lack `/livez` and `/readyz`, and the `/health` of the oldest always needs a quorum.
-    private func path(for store: MemberStore) -> String {
-        guard store.kind.has(.etcdRelease), let release = EtcdRelease(store.version),
-            (release.minor, release.patch ?? 0) < (5, 11)
-        else { return self.check }
-        if self.check.contains(/^\/livez|serializable=true/) {
-            // Both listeners have this path, and it needs no quorum.
-            return "/metrics"
+    private func reads(through member: ResolvedMember, _ access: ClusterAccess) async -> Bool {
+        let group = MultiThreadedEventLoopGroup.singleton
+        let client = access.client(of: member, way: .direct, group: group) {
+            $0.timeout = self.timeout
         }
-        return self.check.hasPrefix("/readyz") ? "/health" : self.check
+        var request = RangeRequest()
+        request.key = Array("health".utf8)
+        request.serializable = self.check == Self.localRead
+        let response = try? await client.range(request)
+        await client.shutdown()
+        return response != nil
     }
 }

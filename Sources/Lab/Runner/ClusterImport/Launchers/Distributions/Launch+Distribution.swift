@@ -18,6 +18,7 @@ extension Launch {
         self.init("etcd", at: position, input)
         self.isControlPlane = true
         self.findsMembers = true
+        self.builtInFlags = flags
         self.words = ["etcd"] + Self.mutualTLS + flags
         input.note(
             "The copy also has the settings that recent releases of \(name) give etcd by default."

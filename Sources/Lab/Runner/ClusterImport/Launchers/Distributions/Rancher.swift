@@ -34,6 +34,10 @@ enum Rancher {
         }
         let position = (arguments.first ?? documents[0]).position
         var launch = Launch(distribution: "k3s and RKE2", flags: Self.flags, at: position, &input)
+        launch.hasUnknownProbe = true
+        input.note(
+            "The copy lacks RKE2's liveness probe, which depends on its release; to include it, import agent/pod-manifests/etcd.yaml and server/db/etcd/config instead."
+        )
         launch.words += arguments.map { "--\($0.text.drop { $0 == "-" })" }
         for item in documents.flatMap({ $0["control-plane-resource-limits"]?.asList ?? [] }) {
             for limit in item.text.split(separator: ",") where limit.hasPrefix("etcd-memory=") {

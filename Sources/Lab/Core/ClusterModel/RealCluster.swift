@@ -1,0 +1,24 @@
+/// The facts of a real cluster that have no effect on its copy, but on the advice for it.
+package struct RealCluster: Codable, Hashable, Sendable {
+    /// The names of the flags whose values the copy drops or replaces.
+    package var otherFlags: [String] = []
+    /// The probes that it has or may have, and that the copy lacks.
+    package var droppedProbes: [Container.Probe.Role] = []
+    package var servesKubernetes = false
+
+    package init() {}
+}
+
+/// A difference between a copy and its real cluster.
+package struct CopyDifference: Sendable {
+    package enum Subject: String, Sendable, CaseIterable { case release, flags, probes, limits }
+
+    /// Nil if no result depends on it.
+    package let subject: Subject?
+    package let sentence: String
+
+    package init(_ subject: Subject?, _ sentence: String) {
+        self.subject = subject
+        self.sentence = sentence
+    }
+}

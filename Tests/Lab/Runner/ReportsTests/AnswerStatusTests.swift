@@ -1,0 +1,165 @@
+import Checkers
+import ClusterModel
+import Faults
+import Histories
+import Reports
+import Testing
+import Verdicts
+
+/// An answer is yes only with evidence.
+@Suite struct AnswerStatusTests {
+    /// Step `n` starts at second `n + 1`, and lasts for half a second.
+    private static let steps: [(fault: String, topic: AssessedStep.Topic)] = [
+        ("pause n2", .member), ("pause n3", .zone), ("slow-disk n1 1s", .leaderDisk),
+        ("slow-disk n2 1s", .followerDisk), ("restart n2", .restart), ("replace n2", .replace),
+        ("defrag n2", .defrag), ("backup b.db", .backup), ("restore b.db", .restore),
+        ("upgrade n2 --binary new", .upgrade), ("upgrade n2 --binary old", .downgrade),
+        ("power-loss n2", .power),
+    ]
+    private static let needs: [(Answer.Question, [AssessedStep.Topic])] = [
+        (.data, [.member, .power]), (.failures, [.member, .zone]),
+        (.maintenance, [.restart, .replace, .defrag]), (.upgrade, [.upgrade, .downgrade]),
+        (.restore, [.backup, .restore]), (.disk, [.leaderDisk, .followerDisk]),
+        (.kubernetes, [.member, .zone]),
+    ]
+
+    /// An assessment with all its evidence, unless the arguments take some away.
+    private func run(
+        _ header: KeyValuePairs<String, String> = [:],
+        upgradingTo target: String = "3.7.1",
+        omitting omitted: AssessedStep.Topic? = nil,
+        spoiling spoiled: AssessedStep.Topic? = nil
+    ) throws -> AssessedRun {
+        // The first field of a name counts.
+        var run = AssessedRun(header)
+        run.set("zones", "n1=a n2=b n3=c")
+        run.set("release", "3.6.14")
+        run.set("apiservers", "api1")
+        run.set("assessCommand", "tern run assess")
+        run.results = ["linearizable", "lostAcks", "agreement"].map {
+            ExpectationResult(name: $0, observed: "yes", status: .holds)
+        }
+        for (index, step) in Self.steps.enumerated() {
+            let fault = "\(try Fault(parsing: step.fault))"
+            run.add(AssessedStep(fault, step.topic, step.fault, release: target), at: 0)
+            guard step.topic != omitted else { continue }
+            let start = 1_000 * Int64(index + 1)
+            let outcome: FaultRecord.Outcome = step.topic == spoiled ? .ineffective : .effective
+            try run.fault(fault, on: ["n2"], start..<start + 500, outcome: outcome)
+            if step.topic == .restore {
+                run.add(
+                    RestoreEvent(revision: 1, bump: 0, compacted: false, backupTime: 0),
+                    at: start + 50
+                )
+            }
+        }
+        return run
+    }
+
+    private func review(_ run: AssessedRun, hang: Range<Int64> = 0..<0) throws -> ClusterReview {
+        try #require(run.report(hang: hang).assessment.review)
+    }
+
+    private func approved(_ run: AssessedRun) throws -> [Answer.Question] {
+        let answers = try self.review(run).answers
+        return answers.filter { $0.status == .yes || $0.text.hasPrefix("Yes") }.map(\.question)
+    }
+
+    private func answer(
+        _ question: Answer.Question,
+        _ run: AssessedRun,
+        hang: Range<Int64> = 0..<0
+    ) throws -> Answer {
+        try #require(self.review(run, hang: hang).answers.first { $0.question == question })
+    }
+
+    @Test func `complete evidence gives yes to every question`() throws {
+        let review = try self.review(self.run())
+        for answer in review.answers { #expect(answer.status == .yes, "\(answer.text)") }
+        #expect(review.summary == "Nothing needs changing.")
+    }
+
+    @Test(arguments: [RunStatus.violated, .inconclusive], 0..<3)
+    func `a violated or undecided check leaves no yes`(_ status: RunStatus, _ check: Int) throws {
+        var run = try self.run()
+        run.results[check].status = status
+        #expect(try self.approved(run) == [])
+        #expect(try self.answer(.data, run).status == (status == .violated ? .no : .undecided))
+    }
+
+    @Test func `a missing check leaves no yes`() throws {
+        var run = try self.run()
+        run.results.removeFirst()
+        #expect(try self.approved(run) == [])
+    }
+
+    @Test(arguments: Self.steps.map(\.topic))
+    func `a step that did not run or take effect costs only its questions their yes`(
+        _ topic: AssessedStep.Topic
+    ) throws {
+        let others = Self.needs.filter { !$0.1.contains(topic) }.map(\.0)
+        #expect(try self.approved(self.run(omitting: topic)) == others)
+        #expect(try self.approved(self.run(spoiling: topic)) == others)
+    }
+
+    @Test func `a late lab spoils all answers but that on data, and the page says so first`() throws
+    {
+        var run = try self.run()
+        run.add(LabDelay(place: "link n2>n3", time: 0, length: 757_000_000), at: 15_000)
+        #expect(try self.approved(run) == [.data])
+        let review = try self.review(run, hang: 5_000..<7_000)
+        #expect(review.summary.hasPrefix("This machine was busy"))
+        for answer in review.answers where answer.question != .data {
+            #expect(
+                answer.status == .undecided && !answer.text.contains(/\d( m?s\b|%)/),
+                "\(answer.text)"
+            )
+        }
+    }
+
+    @Test(arguments: [(Int64(7_400), "of requests fail"), (8_500, "Writes stop for longer")])
+    func `maintenance tolerates neither failed requests nor long outages`(
+        _ end: Int64,
+        _ reason: String
+    ) throws {
+        let answer = try self.answer(.maintenance, self.run(), hang: 7_000..<end)
+        #expect(answer.status == .no && answer.text.contains(reason), "\(answer.text)")
+    }
+
+    @Test func `a step without recovery has no bound on its outage`() throws {
+        var run = try self.run()
+        run.add(Undecided(.noRecovery, "No recovery."), at: 1_900)
+        let answer = try self.answer(.failures, run)
+        #expect(answer.status == .no && answer.text.hasPrefix("The cluster did not recover"))
+        #expect(!answer.text.contains("If a member fails"))
+    }
+
+    @Test(arguments: [
+        ("3.5.1", Answer.Status.no), ("3.5.6", .yes), ("3.5", .undecided), ("3.6", .yes),
+        ("unknown", .undecided),
+    ])
+    func `the real release decides on data`(_ release: String, _ status: Answer.Status) throws {
+        let answer = try self.answer(.data, self.run(["release": release, "differsIn": "release"]))
+        #expect(answer.status == status && answer.text.hasSuffix("in its release."))
+    }
+
+    @Test(arguments: [
+        ("3.5.16", "", "3.6.14", ClusterEdit.setRelease("3.5.32")),
+        ("3.6.10", "", "3.7.1", .setRelease("3.6.11")),
+        ("3.5.32", "enable-v2 name", "3.6.14", .removeFlag("enable-v2")),
+        (
+            "3.6.14", "experimental-memory-mlock", "3.7.1",
+            .renameFlag("experimental-memory-mlock", release: "3.7.1")
+        ),
+    ])
+    func `an upgrade needs the required patch release and flags`(
+        _ release: String,
+        _ flags: String,
+        _ target: String,
+        _ edit: ClusterEdit
+    ) throws {
+        let run = try self.run(["release": release, "flagNames": flags], upgradingTo: target)
+        #expect(try self.answer(.upgrade, run).status == .no)
+        #expect(try self.review(run).edits == [edit])
+    }
+}
