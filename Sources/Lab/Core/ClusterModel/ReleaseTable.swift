@@ -5,7 +5,7 @@
 package enum ReleaseTable {
     /// The releases that have an endpoint or a flag.
     package struct Availability: Sendable {
-        /// The first patch release by minor version. Later series have it from their start.
+        /// The first patch release by minor version; later series have it from their start.
         var since: [Int: Int] = [0: 0]
         /// The first minor version that no longer has it.
         var removedIn = Int.max

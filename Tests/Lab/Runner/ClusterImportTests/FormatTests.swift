@@ -16,7 +16,8 @@ import Testing
         func settings(_ text: String) throws -> [Substring] {
             let copy = try Copy(["c.yaml": text]) { $0.nodes = 3 }
             #expect(copy.flags["max-wals"] == "3")
-            return copy.text.split(separator: "\n").filter { !$0.hasPrefix("#") }
+            // A key that is a flag of etcd is listed by its name.
+            return copy.text.split(separator: "\n").filter { !$0.contains(/^#|otherFlags:/) }
         }
         let expected = try settings(text)
         for key in ["name: a", "data-dir: /a", "debug: true", "backup: {image: etcd}"] {

@@ -65,7 +65,7 @@ extension Member {
         return tuning
     }
 
-    /// The names of its flags. A variable counts only if it is known to stand for one.
+    /// The names of its flags; a variable counts only if it is known to stand for one.
     var flagNames: [String] {
         let flags = self.settings.filter { name, setting in
             let isKnown = EtcdFlags.isCommon("--\(name)") || ReleaseTable.flags[name] != nil

@@ -20,7 +20,7 @@ extension JSONText {
         }
     }
 
-    /// The value of a key. A missing key is null, and so is an object that loses its last key.
+    /// The value of a key; a missing key is null, and so is an object that loses its last key.
     subscript(key: String) -> JSONText {
         get { self.pairs.first { $0.0 == key }?.1 ?? .null }
         set {
