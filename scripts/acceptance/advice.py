@@ -155,11 +155,12 @@ def try_probes(store: str, checks: dict[str, str], directory: pathlib.Path) -> I
     client, peer, metrics, absent = free_ports(4)
     url = "http://127.0.0.1:{}".format
     member = subprocess.Popen([
+        "setpriv", "--pdeathsig=KILL",
         store, f"--data-dir={directory}/plain", f"--listen-client-urls={url(client)}",
         f"--advertise-client-urls={url(client)}", f"--listen-peer-urls={url(peer)}",
         f"--initial-advertise-peer-urls={url(peer)}", f"--initial-cluster=default={url(peer)}",
         f"--listen-metrics-urls={url(metrics)}",
-    ], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, preexec_fn=die_with_parent)
+    ], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def failures(state: str, *roles: str) -> Iterator[str]:
         for role in roles:

@@ -16,7 +16,7 @@ package struct Answer: Sendable, Hashable {
         }
 
         /// Whether it asks for figures, and not for yes or no.
-        var isOpen: Bool { ![.data, .maintenance, .upgrade].contains(self) }
+        var isOpen: Bool { [.failures, .restore, .disk, .kubernetes].contains(self) }
     }
 
     /// For an open question, yes means that the cluster came through the steps, and that the figures are sound.
