@@ -7,10 +7,16 @@ import Testing
     private struct Verdict: Decodable {
         struct Answer: Decodable {
             var question: String
+            var status: String
             var isTested: Bool
         }
 
+        struct Advice: Decodable {
+            var change: String
+        }
+
         var answers: [Answer]
+        var advice: [Advice]
     }
 
     /// The shipped assessment, with a load that leaves room for other tests unless the run is thorough.
@@ -50,14 +56,16 @@ import Testing
             let report = try Files.readText("\(run)/report.html")
             let missing = [
                 "Zone c is lost", "restart n3", "replace @follower", "restore backup.db",
-                "a snapshot of", "Assessment of prod.", "Nothing needs changing.",
+                "a snapshot of", "Assessment of prod.",
                 "not even a power loss",
             ].filter { !report.contains($0) }
             #expect(missing == [], "\(result.output)")
             let json = Data(try Files.read("\(run)/verdict.json"))
-            let answers = try JSONDecoder().decode(Verdict.self, from: json).answers
+            let verdict = try JSONDecoder().decode(Verdict.self, from: json)
+            #expect(verdict.advice.map(\.change) == [])
+            #expect(verdict.answers.first?.status == "yes", "\(result.output)")
             #expect(
-                answers.filter(\.isTested).map(\.question) == [
+                verdict.answers.filter(\.isTested).map(\.question) == [
                     "data", "failures", "maintenance", "restore", "disk",
                 ]
             )
