@@ -11,8 +11,10 @@ package struct Container: Codable, Hashable, Sendable {
 
         /// The check that only opens a TCP connection.
         package static let connect = "connect"
-        /// The check that makes a linearizable read, as `etcdctl endpoint health` does.
+        /// The check that makes a linearizable read.
         package static let read = "read"
+        /// That read, which from 3.5 on also fails under an alarm, as `etcdctl endpoint health` does.
+        package static let health = "health"
         /// The same through every member, as `etcdctl endpoint health --cluster` does.
         package static let readAll = "read-all"
         /// The check that makes a serializable read.

@@ -12,8 +12,11 @@ package struct ProbeBehavior: Equatable, Sendable {
         let path = String(probe.check.prefix { $0 != "?" })
         let query = probe.check.dropFirst(path.count + 1).split(separator: "&")
         switch path {
-        case Container.Probe.read, Container.Probe.readAll:
+        case Container.Probe.read:
             self.needsQuorum = true
+        case Container.Probe.health, Container.Probe.readAll:
+            self.needsQuorum = true
+            self.needsSpace = ReleaseTable.alarmsInEndpointHealth.includes(release) == true
         case "/health":
             self.needsQuorum =
                 !query.contains("serializable=true")

@@ -2,6 +2,8 @@
 package struct RealCluster: Codable, Hashable, Sendable {
     /// The names of the flags whose values the copy drops or replaces.
     package var otherFlags: [String] = []
+    /// The outdated flags that may not be on its command line: variables, keys of a file, and assumed defaults.
+    package var indirectFlags: [String] = []
     /// The probes that it has or may have, and that the copy lacks.
     package var droppedProbes: [Container.Probe.Role] = []
     package var servesKubernetes = false

@@ -37,9 +37,12 @@ package enum ReleaseTable {
 
     /// The minor versions that the table covers.
     package static let minors = 4...7
+    package static var newest: EtcdRelease? { EtcdRelease("3.\(Self.minors.upperBound)") }
 
     /// `/health?exclude=ALARM`.
     package static let alarmExclusion = Availability(since: [4: 16])
+    /// The failure of `etcdctl endpoint health` under an alarm.
+    package static let alarmsInEndpointHealth = Availability(since: [5: 0])
     /// `/health?serializable=true`.
     package static let serializableHealth = Availability(since: [4: 29, 5: 3])
     package static let livezAndReadyz = Availability(since: [4: 29, 5: 11])

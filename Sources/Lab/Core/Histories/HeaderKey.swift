@@ -8,6 +8,7 @@ package enum HeaderKey: String {
         startLimit
     case livenessCheck, livenessPort, livenessDefect, startupCheck, startupPort, startupDefect
     case release, flagNames, servesKubernetes, differsIn, assessCommand, advisedCommand
+    case indirectFlags, doubtfulProbes
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

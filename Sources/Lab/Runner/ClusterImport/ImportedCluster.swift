@@ -253,6 +253,12 @@ package struct ImportedCluster {
             return copied.allSatisfy { $0.flags[name] == nil && $0.environment[variable] == nil }
         }
         self.realCluster.otherFlags = names.sorted()
+        let outdated = Set(self.members.flatMap(\.flagNames)).filter {
+            ReleaseTable.newest?.lacks(flag: $0) == true
+        }
+        self.realCluster.indirectFlags = outdated.sorted().filter { name in
+            !self.members.contains { $0.hasArgument(name) }
+        }
         self.realCluster.servesKubernetes =
             self.options.addsKubernetes || self.members[0].launch.isControlPlane
     }

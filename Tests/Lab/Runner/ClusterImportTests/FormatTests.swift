@@ -17,7 +17,9 @@ import Testing
             let copy = try Copy(["c.yaml": text]) { $0.nodes = 3 }
             #expect(copy.flags["max-wals"] == "3")
             // A key that is a flag of etcd is listed by its name.
-            return copy.text.split(separator: "\n").filter { !$0.contains(/^#|otherFlags:/) }
+            return copy.text.split(separator: "\n").filter {
+                !$0.contains(/^#|otherFlags:|indirectFlags:/)
+            }
         }
         let expected = try settings(text)
         for key in ["name: a", "data-dir: /a", "debug: true", "backup: {image: etcd}"] {

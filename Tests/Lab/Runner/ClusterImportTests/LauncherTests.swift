@@ -245,7 +245,7 @@ import Testing
             container.livenessProbe?.port == .metrics
                 && container.livenessProbe?.initialDelay == .seconds(7)
         )
-        #expect(container.startupProbe?.check == "read" && container.startLimit == .seconds(230))
+        #expect(container.startupProbe?.check == "health" && container.startLimit == .seconds(230))
         #expect(container.gracePeriod == .seconds(5))
         let sidecar = try Copy(["pod.yaml": pod("{httpGet: {path: /healthz, port: 8080}}")])
         #expect(

@@ -27,6 +27,9 @@ import Testing
             return try Copy(["kubeadm.yaml": text]) { $0.nodes = 3 }
         }
         #expect(try kubeadm("3.5.9-0").spec.realCluster?.droppedProbes == [.startup, .liveness])
+        let unknown = try #require(try kubeadm("latest").spec.realCluster)
+        #expect(unknown.droppedProbes == [.startup, .liveness])
+        #expect(unknown.indirectFlags.contains("experimental-initial-corrupt-check"))
         let recent = try kubeadm("3.6.4-0")
         #expect(recent.flags["feature-gates"] == "InitialCorruptCheck=true")
         #expect(!recent.text.contains("experimental"))
@@ -49,16 +52,18 @@ import Testing
                 "experimental-distributed-tracing-address", "name",
             ]
         )
+        #expect(copy.spec.realCluster?.indirectFlags == [])
         #expect(!copy.text.contains("SECRET"))
     }
 
     @Test(
         arguments: [
-            ("endpoint health", "read"), ("endpoint health --cluster", "read-all"),
+            ("endpoint health", "health"), ("endpoint health --cluster", "read-all"),
             ("--endpoints a:2379,b:2379 endpoint health", "read-all"),
-            ("get a --consistency=s", "local-read"), ("endpoint status --cluster", nil),
+            ("get a", "read"), ("get a --consistency=s", "local-read"),
+            ("endpoint status --cluster", nil),
             ("--endpoints=$ALL endpoint health", nil),
-            ("--endpoints=$HOST:2379 endpoint health", "read"),
+            ("--endpoints=$HOST:2379 endpoint health", "health"),
         ] as [(String, String?)]
     )
     func `a probe with etcdctl keeps its reach, or is dropped by name`(

@@ -162,4 +162,21 @@ import Verdicts
         #expect(try self.answer(.upgrade, run).status == .no)
         #expect(try self.review(run).edits == [edit])
     }
+
+    @Test(arguments: [("experimental-memory-mlock", Answer.Status.undecided), ("enable-v2", .yes)])
+    func `a removed flag outside the command line rules no upgrade out`(
+        _ flag: String,
+        _ status: Answer.Status
+    ) throws {
+        let run = try self.run(["flagNames": flag, "indirectFlags": flag])
+        #expect(try self.answer(.upgrade, run).status == status)
+    }
+
+    @Test func `probes that an old import may have assumed decide nothing`() throws {
+        let run = try self.run([
+            "release": "3.5.9", "livenessCheck": "/livez", "doubtfulProbes": "yes",
+        ])
+        #expect(try self.answer(.failures, run).status == .undecided)
+        #expect(try self.answer(.maintenance, run).status == .undecided)
+    }
 }

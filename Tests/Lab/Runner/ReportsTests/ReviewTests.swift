@@ -67,6 +67,8 @@ import Verdicts
             (["startupCheck": "/health"], [.startupProbe]), (["startupCheck": "/readyz"], []),
             (["release": "3.5.5"], [.release]), (["release": "3.5.6"], []),
             (["release": "3.4.20"], []),
+            (["startupCheck": "health", "release": "3.5.16"], [.startupProbe]),
+            (["startupCheck": "health", "release": "3.4.23"], []),
             (["autoCompaction": "no", "servesKubernetes": "no"], [.compaction]),
             (["autoCompaction": "no", "servesKubernetes": "yes"], []),
             (["skipsSyncs": "yes", "zones": "n1=a n2=a n3=b"], [.sync, .zones]),

@@ -7,6 +7,10 @@ struct AssessedCluster {
     let release: EtcdRelease?
     /// The names of its flags, as they were written.
     let flags: [String]
+    /// Those that may not be on its command line, where an unknown flag prevents a start.
+    let indirectFlags: [String]
+    /// Whether the probes of its file may not be its own; `container` then has none.
+    let hasDoubtfulProbes: Bool
     /// Its probes, without their timing.
     let container: Container
     /// Nil if it is unknown.
@@ -25,6 +29,8 @@ struct AssessedCluster {
             self.release = course.initialRelease
         }
         self.flags = history.words(of: .flagNames)
+        self.indirectFlags = history.words(of: .indirectFlags)
+        self.hasDoubtfulProbes = history[.doubtfulProbes] != nil
         self.servesKubernetes =
             history[.kubernetes] != nil ? true : history[.servesKubernetes].map { $0 == "yes" }
 
@@ -39,7 +45,7 @@ struct AssessedCluster {
         var container = Container()
         container.startupProbe = probe(.startupCheck, .startupPort, .startupDefect)
         container.livenessProbe = probe(.livenessCheck, .livenessPort, .livenessDefect)
-        self.container = container
+        self.container = self.hasDoubtfulProbes ? Container() : container
     }
 }
 

@@ -55,6 +55,7 @@ extension ReviewEvidence {
     private var failures: AnswerDraft {
         var draft = AnswerDraft(.failures, needing: [.member, .zone])
         draft.objections = [self.probeObstacle]
+        draft.doubts = [self.doubtOfProbes]
         if let lack = self.course.lackOfTolerance {
             draft.objections += [lack, "All writes stop until the failed member is back."]
             return draft
@@ -71,7 +72,7 @@ extension ReviewEvidence {
         }
         let critical = self.course.criticalZones.map(\.name)
         if self.setup.zones.isEmpty {
-            draft.doubts = [
+            draft.doubts += [
                 "The loss of a zone was not tested, because the cluster file has no zones."
             ]
             draft.command = self.command().map {
@@ -83,7 +84,7 @@ extension ReviewEvidence {
             )
         } else if self.trials(.zone).contains(where: { $0.fault.fault.has(.interruptsWrites) }) {
             // The assessment of 0.3.0 did this.
-            draft.doubts = ["The run killed the members of each zone, but a lost zone is silent."]
+            draft.doubts += ["The run killed the members of each zone, but a lost zone is silent."]
         } else {
             draft.figures.append(self.pause(in: .zone).map { "If a zone is lost, \($0)." })
         }
@@ -101,6 +102,7 @@ extension ReviewEvidence {
     private var maintenance: AnswerDraft {
         var draft = AnswerDraft(.maintenance, needing: [.restart, .defrag, .replace])
         draft.objections = [self.probeObstacle]
+        draft.doubts = [self.doubtOfProbes]
         if self.course.lackOfTolerance != nil {
             draft.objections.append("Every restart loses the quorum.")
         }
@@ -155,7 +157,7 @@ extension ReviewEvidence {
             return draft
         }
         draft.objections = self.upgradeObjections
-        draft.doubts = [self.doubtOfUpgrade]
+        draft.doubts = [self.doubtOfUpgrade, self.doubtOfFlags]
         if let reached = self.upgradeTarget ?? self.releaseAfterUpgrade, reached.minor >= 6 {
             if self.snapshot?.falseLearners == 0 {
                 draft.doubts.append(records)

@@ -9,7 +9,8 @@ extension ReviewEvidence {
 
     /// A new startup probe copies the liveness probe's check, so the checks are corrected first.
     var containerAdvice: [Advice?] {
-        let isTimingKnown = !self.wasBusy && self.probeObstacle == nil
+        let isTimingKnown =
+            !self.wasBusy && self.probeObstacle == nil && !self.cluster.hasDoubtfulProbes
         return [
             self.memoryLimit,
             self.check(of: .liveness) ?? (isTimingKnown ? self.livenessTiming : nil),
@@ -19,6 +20,12 @@ extension ReviewEvidence {
 
     /// A sentence about a probe that can never pass in the real cluster.
     var probeObstacle: String? { self.cluster.container.obstacle(on: self.cluster.release) }
+
+    var doubtOfProbes: String? {
+        guard self.cluster.hasDoubtfulProbes else { return nil }
+        return
+            "The file's probes cannot pass on your release, but an older tern import may have assumed them; import the pod's manifest again."
+    }
 
     private func values(of kind: ContainerEvent.Kind) -> [Int64] {
         self.containers.filter { $0.event.kind == kind }.map(\.event.value)

@@ -58,7 +58,8 @@ extension ReviewEvidence {
     var upgradeObjections: [String?] {
         guard let target = self.upgradeTarget else { return [] }
         var objections = [
-            self.requiredPatch?.evidence, self.removedFlags?.evidence,
+            self.requiredPatch?.evidence,
+            self.hasRemovedArgument ? self.removedFlags?.evidence : nil,
             self.warning(aboutBugsOf: target), self.cluster.container.obstacle(on: target),
         ]
         if let release = self.cluster.release, !(0...1).contains(target.minor - release.minor) {
@@ -104,9 +105,24 @@ extension ReviewEvidence {
         )
     }
 
+    /// The flags that the new release lacks, without the settings that the present one already ignores.
+    private var removedFlagNames: [String] {
+        guard let target = self.upgradeTarget else { return [] }
+        return self.cluster.flags.filter(target.lacks(flag:)).filter { name in
+            let isUnknownToday = self.cluster.release?.lacks(flag: name) ?? false
+            return !(isUnknownToday && self.cluster.indirectFlags.contains(name))
+        }
+    }
+
+    private var hasRemovedArgument: Bool {
+        self.removedFlagNames.contains { !self.cluster.indirectFlags.contains($0) }
+    }
+
+    var doubtOfFlags: String? { self.hasRemovedArgument ? nil : self.removedFlags?.evidence }
+
     var removedFlags: Advice? {
         guard let target = self.upgradeTarget else { return nil }
-        let names = self.cluster.flags.filter(target.lacks(flag:))
+        let names = self.removedFlagNames
         guard !names.isEmpty else { return nil }
         var instructions: [String] = []
         var edits: [ClusterEdit] = []
@@ -120,9 +136,12 @@ extension ReviewEvidence {
                 edits.append(.removeFlag(name))
             }
         }
+        let areCertain = !names.contains { self.cluster.indirectFlags.contains($0) }
+        let condition = areCertain ? "" : "where your cluster sets them, "
         return Advice(
             kind: .flags,
-            change: "For etcd \(target.number), \(instructions.joined(separator: "; ")).",
+            change:
+                "For etcd \(target.number), \(condition)\(instructions.joined(separator: "; ")).",
             evidence:
                 "etcd \(target.number) lacks \(names.joined(separator: ", ")). It does not start with such a flag,"
                 + " and ignores the setting in a variable or a file.",

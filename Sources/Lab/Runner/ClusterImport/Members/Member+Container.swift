@@ -54,7 +54,9 @@ extension Member {
             return nil
         }
         // A distribution fits its probes to the release and the ports, in ways that the input does not show.
-        let canPass = probe.defect == nil && !ProbeBehavior(of: probe, on: release).isNotFound
+        let hasPath =
+            ReleaseTable.healthPaths[probe.check].map { $0.includes(release) == true } ?? true
+        let canPass = probe.defect == nil && hasPath
         guard canPass || self.launch.builtInFlags.isEmpty else { return nil }
         let numbers = [
             "initialDelaySeconds", "periodSeconds", "timeoutSeconds", "failureThreshold",
@@ -126,7 +128,9 @@ extension Member {
         guard !text.contains(/\bif\s|\|\|(?!\s*(exit [1-9]|false))|;\s*(true|:|exit 0)/) else {
             return nil
         }
-        if text.contains("/opt/bitnami/scripts/etcd/healthcheck.sh") { return Container.Probe.read }
+        if text.contains("/opt/bitnami/scripts/etcd/healthcheck.sh") {
+            return Container.Probe.health
+        }
         if let url = text.firstMatch(of: /(?:curl|wget)\s.*:2379(\/[^\s"']*)/) {
             return Self.healthPath(String(url.1))
         }
@@ -155,7 +159,8 @@ extension Member {
             return text.contains(/endpoint\s+health/) ? Container.Probe.readAll : nil
         }
         if text.contains(/--consistency[= ]["']?s/) { return Container.Probe.localRead }
-        if text.contains(/endpoint\s+health|\sget\s|cluster-health/) { return Container.Probe.read }
+        if text.contains(/endpoint\s+health/) { return Container.Probe.health }
+        if text.contains(/\sget\s|cluster-health/) { return Container.Probe.read }
         return text.contains(/endpoint\s+status/) ? "/version" : nil
     }
 }

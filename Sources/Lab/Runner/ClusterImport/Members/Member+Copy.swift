@@ -74,6 +74,15 @@ extension Member {
         return flags.keys.filter { $0.wholeMatch(of: /[a-z0-9]+(-[a-z0-9]+)*/) != nil }
     }
 
+    /// Whether the input itself puts a flag on the command line.
+    func hasArgument(_ name: String) -> Bool {
+        func isFlag(_ word: String) -> Bool {
+            ["-\(name)", "--\(name)"].contains(String(word.prefix { $0 != "=" }))
+        }
+        return self.launch.words.count(where: isFlag)
+            > self.launch.builtInFlags.count(where: isFlag)
+    }
+
     func security(of port: MemberPort) throws(YAMLError) -> Security {
         let hasCertificate = self[port.flag("cert-file")] != nil
         let signsItself =

@@ -49,12 +49,11 @@ struct Member {
 
     /// Gives the flags that are assumed for a distribution the form that they have from etcd 3.6 on.
     mutating func modernizeBuiltInFlags() {
-        let newest = EtcdRelease("3.\(ReleaseTable.minors.upperBound)")
         for (name, setting) in self.settings.sorted(by: { $0.key < $1.key }) {
             let old = ServerFlag(name, setting.value)
             let isRepeatedByUser = self.launch.words.count { $0 == old.argument } > 1
             guard self.launch.builtInFlags.contains(old.argument), !isRepeatedByUser,
-                let new = newest?.replacement(for: old)
+                let new = ReleaseTable.newest?.replacement(for: old)
             else { continue }
             self.settings[name] = nil
             if self[new.name] == nil {

@@ -45,8 +45,8 @@ package enum ContainerDescription {
 
     private static let checkForm = YAMLText(
         "a check",
-        pattern: "connect|read-all|read|local-read|/[!-~]*",
-        rule: "connect, read, read-all, local-read, or a path such as /livez"
+        pattern: "connect|health|read-all|read|local-read|/[!-~]*",
+        rule: "connect, read, health, read-all, local-read, or a path such as /livez"
     )
 
     private static let probe = FileKeys<Container.Probe, Container.Probe>(
@@ -57,7 +57,7 @@ package enum ContainerDescription {
             "check",
             .text(Self.checkForm),
             required: true,
-            "The path of an HTTP request, connect for a TCP connection, read for a linearizable read, read-all for one through every member, or local-read for a serializable read.",
+            "The path of an HTTP request, connect for a TCP connection, read for a linearizable read, health for etcdctl endpoint health, read-all for that through every member, or local-read for a serializable read.",
             read: { $0.check = $1.string ?? "" },
             write: { .string($0.check) }
         )

@@ -23,6 +23,13 @@ package enum RealClusterDescription {
             write: { $0.otherFlags.isEmpty ? nil : .strings($0.otherFlags) }
         )
         keys.add(
+            "indirectFlags",
+            .list(.text(ClusterDescription.flagNameForm), count: 0...100_000),
+            "The outdated flags that come from a variable, a configuration file or an assumed default.",
+            read: { $0.indirectFlags = $1.words },
+            write: { $0.indirectFlags.isEmpty ? nil : .strings($0.indirectFlags) }
+        )
+        keys.add(
             "droppedProbes",
             .list(.choice(Container.Probe.Role.allCases.map(\.rawValue)), count: 0...2),
             "The probes that it may have, and that the copy lacks.",

@@ -14,7 +14,16 @@ extension ResolvedCluster {
 
     /// A sentence about a probe that can never pass in the real cluster.
     package var probeObstacle: String? {
-        self.storeKind.has(.likeEtcd) ? self.container?.obstacle(on: self.realRelease) : nil
+        guard self.storeKind.has(.likeEtcd), !self.hasDoubtfulProbes else { return nil }
+        return self.container?.obstacle(on: self.realRelease)
+    }
+
+    /// Whether the release lacks the paths of probes that the import of 0.3.0 may have assumed for kubeadm.
+    package var hasDoubtfulProbes: Bool {
+        let isOldImport = self.release != nil && self.realCluster == nil
+        let checks = Container.Probe.Role.allCases.compactMap { self.container?[$0]?.check }
+        return isOldImport && checks == ["/readyz", "/livez"]
+            && ReleaseTable.livezAndReadyz.includes(self.realRelease) == false
     }
 
     package var differences: [CopyDifference] {
@@ -89,7 +98,9 @@ extension ResolvedCluster {
         let real = ProbeBehavior(of: probe, on: self.realRelease)
         let copy = ProbeBehavior(of: probe, on: store.etcdRelease)
         let isLacking = copy.isNotFound || (copy.needsQuorum && !real.needsQuorum)
-        guard self.hasSubstituteRelease, !real.isNotFound, isLacking else { return probe.check }
+        let mayPassInReality =
+            self.hasDoubtfulProbes || (self.hasSubstituteRelease && !real.isNotFound)
+        guard isLacking, mayPassInReality else { return probe.check }
         return real.needsQuorum ? "/health?exclude=NOSPACE" : "/metrics"
     }
 

@@ -46,7 +46,19 @@ extension ClusterSpec {
             let values = settings(name).map { $0 ?? standard }
             if Set(values).count == 1 { fields.append(.init(name, values[0])) }
         }
-        return fields + HeaderKey.fields([.flagNames: self.flagNames.headerValue])
+        return fields
+            + HeaderKey.fields([
+                .flagNames: self.flagNames.headerValue,
+                .indirectFlags: self.indirectFlags.headerValue,
+            ])
+    }
+
+    /// The flags that may not be on the real command line; all of them after an import by 0.3.0.
+    private var indirectFlags: [String] {
+        if let realCluster = self.realCluster { return realCluster.indirectFlags }
+        guard self.store.release == nil else { return self.flagNames }
+        let arguments = (self.store.flags + self.members.flatMap(\.flags)).map(\.name)
+        return self.flagNames.filter { !arguments.contains($0) }
     }
 
     /// The names of the real cluster's flags as they are written, and of the release table's flags that it sets by a variable.
@@ -95,6 +107,7 @@ extension ResolvedCluster {
             .servesKubernetes: self.realCluster.map { $0.servesKubernetes ? "yes" : "no" },
             .differences: differences.map(\.sentence).headerValue,
             .differsIn: subjects.map(\.rawValue).headerValue,
+            .doubtfulProbes: self.hasDoubtfulProbes ? "yes" : nil,
             .startupCheck: startup?.check, .startupPort: startup?.port.rawValue,
             .startupDefect: startup?.defect?.rawValue,
             .livenessCheck: liveness?.check, .livenessPort: liveness?.port.rawValue,

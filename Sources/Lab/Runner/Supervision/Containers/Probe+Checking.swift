@@ -22,7 +22,7 @@ extension Container.Probe {
                 .connect(host: url.host, port: url.port).get()
             channel?.close(promise: nil)
             return channel != nil
-        case Self.read, Self.localRead:
+        case Self.read, Self.localRead, Self.health:
             return await self.reads(through: member, access)
         case Self.readAll:
             for other in access.cluster.voters {
@@ -49,8 +49,13 @@ extension Container.Probe {
         var request = RangeRequest()
         request.key = Array("health".utf8)
         request.serializable = self.check == Self.localRead
-        let response = try? await client.range(request)
+        var hasPassed = (try? await client.range(request)) != nil
+        let release = EtcdRelease(access.cluster.store(of: member).version)
+        if hasPassed, ProbeBehavior(of: self, on: release).needsSpace {
+            let response = try? await client.alarm(AlarmRequest())
+            hasPassed = response?.alarms.isEmpty ?? false
+        }
         await client.shutdown()
-        return response != nil
+        return hasPassed
     }
 }
