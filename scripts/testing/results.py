@@ -62,6 +62,8 @@ class Result:
             return f"the process exited with status {self.status}"
         if int(count) != len(self.batch.tests):
             return f"{count} tests ran instead of {len(self.batch.tests)}"
+        if unknown := set(self.batch.tests) - self.passed() - self.issues().keys() - self.skips().keys():
+            return f"there is no result for {min(unknown)}"
         return None
 
     def passed(self) -> set[str]:

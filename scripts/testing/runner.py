@@ -31,7 +31,9 @@ def isolation() -> list[str]:
 class Runner:
     def __init__(self, program: str) -> None:
         self.command = [program, "--testing-library", "swift-testing"]
-        self.tests = subprocess.check_output([*self.command, "--list-tests"], encoding="utf-8").splitlines()
+        listing = subprocess.check_output([*self.command, "--list-tests"], encoding="utf-8")
+        # The list adds the source location to a name that another target has too.
+        self.tests = [re.sub(r"/[^/]+\.swift:\d+:\d+$", "", line) for line in listing.splitlines()]
         self.isolation = isolation()
         self.results: list[Result] = []
         self.start = time.monotonic()

@@ -23,7 +23,7 @@ HANG = ["issueRecorded", "Expectation failed: Inconclusive: The cluster did not 
 PROGRAM = f"""#!{sys.executable}
 import json, pathlib, sys
 if "--list-tests" in sys.argv:
-    sys.exit(print({TEST!r}))
+    sys.exit(print({TEST!r} + "/File.swift:1:1"))
 file = pathlib.Path(__file__).with_name("tries")
 events, *rest = json.loads(file.read_text())
 file.write_text(json.dumps(rest))
@@ -46,7 +46,7 @@ def summary(*tries, permitted=(), is_privileged=False):
         program.chmod(0o755)
         program.with_name("tries").write_text(json.dumps(tries))
         runner = Runner(str(program))
-        runner.run(divide({TEST}), jobs=2)
+        runner.run(divide(set(runner.tests)), jobs=2)
     return Summary(runner.results, [Entry("RunsTests.Suite", heading) for heading in permitted], is_privileged)
 
 
