@@ -19,6 +19,8 @@ class Result:
     # The JSON lines of the event stream.
     events: str
     is_repetition: bool = False
+    # The limit at which the runner killed the process.
+    exceeded_limit: str | None = None
 
     @functools.cached_property
     def messages(self) -> list[tuple[str, str, str]]:
@@ -54,6 +56,8 @@ class Result:
         return found
 
     def process_problem(self) -> str | None:
+        if self.exceeded_limit:
+            return f"the process was killed at the limit of {self.exceeded_limit}"
         summaries = SUMMARY.findall(self.log)
         if not summaries:
             return f"the process exited with status {self.status} and printed no summary"

@@ -18,7 +18,7 @@ def parser() -> Parser:
     result = Parser(prog="scripts/test", usage="scripts/test [--all]\n       scripts/test AREA... [--filter REGEX] [--quick]",
                     description="Without an area, runs the lint and all tests except those in Tests/slow.txt.",
                     epilog=f"areas: {', '.join(areas.folders())}")
-    result.add_argument("areas", nargs="*", metavar="AREA", help="build and run only this area's tests, without the lint")
+    result.add_argument("areas", nargs="*", metavar="AREA", help="an area's name, or a path in it from the repository's root")
     result.add_argument("--all", action="store_true", help="add the slow tests, the fuzzer and the release build, as CI does")
     result.add_argument("--filter", default="", metavar="REGEX", help="run only the area's tests whose SUITE/TEST matches")
     result.add_argument("--quick", action="store_true", help="leave out the area's slow tests")
@@ -49,7 +49,7 @@ def main() -> None:
         if status := subprocess.call(command):
             sys.exit(status)
     quick = ["--quick"] if options.quick else []
-    os.execv("scripts/supervise", ["supervise", "scripts/run-tests", "--area", *quick, "--", options.filter])
+    os.execv("scripts/supervise", ["supervise", "scripts/run-tests", "--area", "--timeout=900", *quick, "--", options.filter])
 
 
 try:

@@ -7,6 +7,7 @@ import sys
 import tempfile
 import time
 
+import limits
 from batches import Batch, suite_of
 from results import Result
 
@@ -29,7 +30,8 @@ def isolation() -> list[str]:
 
 
 class Runner:
-    def __init__(self, program: str) -> None:
+    def __init__(self, program: str, timeout: float) -> None:
+        self.timeout = timeout
         self.command = [program, "--testing-library", "swift-testing"]
         listing = subprocess.check_output([*self.command, "--list-tests"], encoding="utf-8")
         # The list adds the source location to a name that another target has too.
@@ -83,9 +85,10 @@ class Runner:
               tempfile.NamedTemporaryFile("r", encoding="utf-8", errors="replace") as events):
             command = [*priority, *self.isolation, *self.command, "--no-parallel", *selection,
                        "--event-stream-version", "6.3", "--event-stream-output-path", events.name]
-            process = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=False)
+            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            exceeded_limit = limits.wait(process, events.name, self.timeout)
             log.seek(0)
-            return Result(batch, process.returncode, log.read(), events.read(), is_repetition)
+            return Result(batch, process.returncode, log.read(), events.read(), is_repetition, exceeded_limit)
 
     def add(self, result: Result) -> None:
         self.results.append(result)

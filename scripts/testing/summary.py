@@ -36,7 +36,7 @@ class Summary:
         return self.passed > 0 and not self.failures
 
     def lines(self) -> list[str]:
-        lines = []
+        lines = [] if self.passed or self.failures else ["FAILED: every selected test was skipped"]
         for reason, tests in sorted(self.skipped.items()):
             suites = ", ".join(sorted(set(map(suite_of, tests))))
             lines.append(f"skipped {len(tests)} ({reason}): {suites}")

@@ -21,7 +21,7 @@ LATE = ["issueRecorded", f"{LATE_RUN} Inconclusive: The test harness delayed a c
 HANG = ["issueRecorded", "Expectation failed: Inconclusive: The cluster did not recover."]
 # Each start takes the next list of events from the file `tries`.
 PROGRAM = f"""#!{sys.executable}
-import json, pathlib, sys
+import json, pathlib, sys, time
 if "--list-tests" in sys.argv:
     sys.exit(print({TEST!r} + "/File.swift:1:1"))
 file = pathlib.Path(__file__).with_name("tries")
@@ -29,6 +29,8 @@ events, *rest = json.loads(file.read_text())
 file.write_text(json.dumps(rest))
 with open(sys.argv[-1], "w") as stream:
     for kind, text in [*events, ["testEnded", ""]]:
+        if kind == "loop":
+            time.sleep(60)
         if kind == "crash":
             sys.exit(4)
         event = dict(kind=kind, testID={TEST!r} + "/File.swift:1:1", messages=[dict(text=text)])
@@ -39,13 +41,13 @@ sys.exit(has_failed)
 """
 
 
-def summary(*tries, permitted=(), is_privileged=False):
+def summary(*tries, permitted=(), is_privileged=False, timeout=60):
     with tempfile.TemporaryDirectory() as directory, contextlib.redirect_stderr(io.StringIO()):
         program = pathlib.Path(directory, "program")
         program.write_text(PROGRAM)
         program.chmod(0o755)
         program.with_name("tries").write_text(json.dumps(tries))
-        runner = Runner(str(program))
+        runner = Runner(str(program), timeout)
         runner.run(divide(set(runner.tests)), jobs=2)
     return Summary(runner.results, [Entry("RunsTests.Suite", heading) for heading in permitted], is_privileged)
 
@@ -65,6 +67,11 @@ class RepetitionTests(unittest.TestCase):
 
     def test_a_crash_after_a_late_lab_is_a_failure(self):
         self.assertFalse(summary([LATE, ["crash", ""]], []).is_success)
+
+    def test_an_endless_test_is_killed_and_not_repeated(self):
+        result = summary([["loop", ""]], [], timeout=1)
+        self.assertRegex(result.lines()[-2], "killed at the limit of 1 s")
+        self.assertEqual(result.repeated, [])
 
 
 class SkipTests(unittest.TestCase):
