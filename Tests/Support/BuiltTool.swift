@@ -76,6 +76,7 @@ package enum BuiltTool {
         close(errors)
         let watchdog = Task {
             try await Task.sleep(for: limit)
+            print("\(executable) \(arguments.first ?? "") is killed at its time limit of \(limit)")
             child.signal(SIGKILL)
         }
         let exit = await child.wait()

@@ -157,6 +157,12 @@ extension Judgement {
             delay.length >= 100_000_000,
             delay.isLong || !self.course.faults.contains(where: \.missedItsPoint)
         else { return [] }
+        if self.undecided.contains(where: { $0.reason == .noRecovery }) {
+            return [
+                "The lab ran up to \(SpanText.rounded(delay.length)) late, but that may not explain"
+                    + " the missing recovery. Read the members' logs before you repeat the run."
+            ]
+        }
         return [
             "\(delay.isLong ? "Cause" : "Possible cause"): this machine was busy, and the lab ran up to"
                 + " \(SpanText.rounded(delay.length)) late. Stop other work or lower the rate, and repeat the run."

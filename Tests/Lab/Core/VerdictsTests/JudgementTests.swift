@@ -292,6 +292,17 @@ private struct Sketch {
         expectWording([verdict.sentence])
     }
 
+    @Test func `a late lab is not called the cause of a missing recovery`() {
+        var sketch = Sketch.healthy
+        let delay = LabDelay(place: "link n1>n2", time: 3_000_000_000, length: 1_000_000_000)
+        sketch.history.events.append(delay.event)
+        #expect(sketch.verdict().remarks.contains { $0.hasPrefix("Cause: this machine") })
+        let hang = Undecided(.noRecovery, "The cluster did not recover.")
+        sketch.history.events.append(hang.event(at: 3_000_000_000))
+        let remarks = sketch.verdict().remarks.joined()
+        #expect(remarks.contains("missing recovery") && !remarks.contains("Cause: this machine"))
+    }
+
     @Test func `what a late lab cannot have done stays a violation`() {
         var sketch = Sketch()
         sketch.put("a", "1")
