@@ -88,7 +88,7 @@ extension ReviewEvidence {
         return flaws
     }
 
-    /// A probe is right to kill a member that hangs or whose disk does, but a restart cannot mend a network.
+    /// A probe is right to kill a member that hangs or whose disk does, but a restart cannot repair a network.
     private var needlessKill: String? {
         for (time, event) in self.containers where event.kind == .livenessKill {
             let fault = self.course.faults.last {
