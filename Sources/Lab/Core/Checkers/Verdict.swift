@@ -16,6 +16,8 @@ public struct Undecided: Hashable, Sendable {
         case unknownOutcomes
         case harnessDelay, tooFewOperations, noFinalRead, incompleteHistory, restore
         case faultNotInjected, faultNotVerified, faultNotHealed, noRecovery
+        /// A member exited under a fault that may or may not have cut it off.
+        case possibleSelfFencing
         /// An expectation lacks evidence.
         case expectation
         /// The machine, a dependency or an external process disturbed the run.

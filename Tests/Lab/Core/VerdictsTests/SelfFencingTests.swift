@@ -88,6 +88,25 @@ import Verdicts
         }
     }
 
+    @Test(arguments: [
+        ("lossy db1 db2 90%", true), ("slow db1 db3 2s", true), ("slow-disk db1 5s", true),
+        ("lossy db2 db3 90%", false), ("slow-disk db2 5s", false),
+    ])
+    func `an exit under losses or delays is undecided if they may have cut it off`(
+        fault: String,
+        mayCutOff: Bool
+    ) throws {
+        var crash = MemberCrash(member: "db1")
+        crash.exitStatus = 1
+        let time = 15 * Self.second
+        let exit = MemberStateEvent(.exited, of: "db1").event(at: time)
+        let history = try self.history(under: fault, [exit, crash.event(at: time)])
+        let verdict = Judgement(of: history, held: .unspoken)
+        #expect(verdict.outcome.violations.isEmpty == mayCutOff)
+        #expect(verdict.undecided.map(\.reason).contains(.possibleSelfFencing) == mayCutOff)
+        #expect(UnplannedExit.fencedMembers(in: history) == (mayCutOff ? ["db1"] : []))
+    }
+
     @Test(
         arguments: [
             (0, [.exited], false), (40, [.exited, .failed], false),

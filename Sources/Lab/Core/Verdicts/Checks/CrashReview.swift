@@ -42,14 +42,14 @@ struct CrashReview {
                     at: course.clock.moment(time),
                     excuse: "the cause is in the machine"
                 )
-            } else if fencing.explainsExit(
-                of: crash.member,
+            } else if let explanation = fencing.explanation(
+                forExitOf: crash.member,
                 signal: crash.signal,
                 isPanic: crash.isPanic,
                 startedAt: crash.startedAt,
                 at: time
             ) {
-                self.name(crash, at: course.clock.moment(time), excuse: "it was cut off")
+                self.note(explanation, of: crash, at: course.clock.moment(time))
             } else {
                 self.outcome.violations.append(Self.finding(crash, at: time, course.faults))
             }
@@ -69,6 +69,22 @@ struct CrashReview {
         self.requireRecovery(of: fencing.members, in: course)
     }
 
+    private mutating func note(
+        _ explanation: SelfFencing.Explanation,
+        of crash: MemberCrash,
+        at moment: String
+    ) {
+        switch explanation {
+        case .cutOff: self.name(crash, at: moment, excuse: "it was cut off")
+        case .possiblyCutOff:
+            self.outcome.doubt(
+                .possibleSelfFencing,
+                "\(crash.member) exited at \(moment), when losses or delays may have cut it off; see logs/\(crash.member).log."
+            )
+            self.name(crash, at: moment, excuse: "it may have been cut off")
+        }
+    }
+
     /// Doubts a run in which one of these members stays down or keeps exiting.
     ///
     /// No final read need go through them, so no other check would notice.
@@ -84,7 +100,7 @@ struct CrashReview {
         let changes = course.history.events(of: MemberStateEvent.self).filter { $0.time < end }
         for member in members where !course.faults.haveDamaged(member, at: end) {
             let state = changes.last { $0.event.member == member }?.event.state
-            let exits = course.exits.filter { $0.process == member && !$0.isSelfFencing }
+            let exits = course.exits.filter { $0.process == member && $0.selfFencing == nil }
             // A service beside the one under test may be a job that finishes.
             let mayFinish = !subjects.contains(member) && !crashed.contains(member)
             if state == .failed || state == .exited, !mayFinish {

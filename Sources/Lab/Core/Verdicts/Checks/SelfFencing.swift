@@ -3,9 +3,14 @@ import Histories
 
 /// The rule that a member of a user's service may exit when it is cut off, which etcd and `ternd` never do.
 struct SelfFencing {
+    enum Explanation {
+        case cutOff
+        /// Losses or delays may have exceeded the system's timeouts, which the lab does not know.
+        case possiblyCutOff
+    }
+
     /// How long after a heal a member may still learn that it was expelled, in nanoseconds.
     private static let grace: Int64 = 10_000_000_000
-    private static let storeKinds = ["etcd", "tern"]
 
     /// The final members to which the rule applies.
     let members: [String]
@@ -20,23 +25,28 @@ struct SelfFencing {
     }
 
     private static func members(in roster: [RosterEvent.Entry]) -> [String] {
-        roster.filter { !Self.storeKinds.contains($0.kind) }.map(\.member)
+        roster.filter { !Self.isStore($0) }.map(\.member)
     }
 
-    /// Whether a process ended without a fatal signal, while or soon after faults cut it off.
+    /// A user's service may also be called `tern`, but has no version.
+    private static func isStore(_ entry: RosterEvent.Entry) -> Bool {
+        entry.kind == "etcd" || entry.kind == "tern" && !entry.version.isEmpty
+    }
+
+    /// Nil unless a process ended without a fatal signal, while or soon after faults may have cut it off.
     ///
     /// The loss of another service excuses no panic, because the member may not depend on that service.
-    func explainsExit(
-        of member: String,
+    func explanation(
+        forExitOf member: String,
         signal: Int32?,
         isPanic: Bool = false,
         startedAt: Int64?,
         at time: Int64
-    ) -> Bool {
+    ) -> Explanation? {
         let current = self.rosters.last { $0.time <= time } ?? self.rosters.first
         let roster = current?.event.entries ?? []
-        guard Self.members(in: roster).contains(member) else { return false }
-        if let signal, MemberCrash.fatalSignals[signal] != nil { return false }
+        guard Self.members(in: roster).contains(member) else { return nil }
+        if let signal, MemberCrash.fatalSignals[signal] != nil { return nil }
         let since = max(startedAt ?? .min, time - Self.grace)
         let recent = self.faults.filter { fault in
             let end = fault.end ?? .max
@@ -44,12 +54,31 @@ struct SelfFencing {
         }
         let services = Dictionary(grouping: roster, by: \.kind).values.map { $0.map(\.member) }
             .filter { !isPanic || $0.contains(member) }
-        return recent.contains { fault in
-            let moment = max(since, fault.start)
-            return services.contains {
-                Self.isCutOff(member, from: Reachability(members: $0, under: recent, at: moment))
+        let states = recent.flatMap { fault in
+            services.map { Reachability(members: $0, under: recent, at: max(since, fault.start)) }
+        }
+        if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .cutOff }
+        let worstCases = states.map { Self.worstCase(of: $0, under: recent) }
+        return worstCases.contains { Self.isCutOff(member, from: $0) } ? .possiblyCutOff : nil
+    }
+
+    /// The state if every degraded link is silent, and every slowed member frozen.
+    private static func worstCase(
+        of state: Reachability,
+        under faults: [FaultRecord]
+    ) -> Reachability {
+        var state = state
+        for record in faults {
+            let fault = record.fault
+            if let link = fault.link, !link.effect.blocks {
+                state.silent.formUnion(record.links)
+            } else if case .slow = fault.disk?.effect {
+                state.frozen.formUnion(record.resolved)
+            } else if fault.slowCPU != nil || fault.threadDelay != nil {
+                state.frozen.formUnion(record.resolved)
             }
         }
+        return state
     }
 
     /// Whether a member has lost the majority of a service, or its link to a member that has that majority.

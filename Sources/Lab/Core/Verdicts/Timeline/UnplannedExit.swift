@@ -7,13 +7,13 @@ package struct UnplannedExit: Sendable, Hashable {
     package var time: Int64
     /// The exit status or the signal, in words; nil if it is unknown.
     package var cause: String?
-    /// Whether the member was cut off, and is of a kind that may exit then.
-    var isSelfFencing = false
+    /// Nil unless the member may have been cut off, and is of a kind that may exit then.
+    var selfFencing: SelfFencing.Explanation?
 
-    /// The members whose last unplanned exit was self-fencing, in order of name.
+    /// The members whose last unplanned exit may have been self-fencing, in order of name.
     package static func fencedMembers(in history: History) -> [String] {
         Dictionary(grouping: Self.all(in: history, faults: history.faults), by: \.process)
-            .values.compactMap(\.last).filter(\.isSelfFencing).map(\.process).sorted()
+            .values.compactMap(\.last).filter { $0.selfFencing != nil }.map(\.process).sorted()
     }
 
     /// All of a run, in order of time.
@@ -38,8 +38,8 @@ package struct UnplannedExit: Sendable, Hashable {
                 }
                 guard !isRemoved else { continue }
                 var exit = Self(process: event.member, time: time, cause: event.detail)
-                exit.isSelfFencing = fencing.explainsExit(
-                    of: event.member,
+                exit.selfFencing = fencing.explanation(
+                    forExitOf: event.member,
                     signal: event.signal,
                     startedAt: starts[event.member],
                     at: time
@@ -63,7 +63,7 @@ extension [UnplannedExit] {
             let count = exits.count > 1 ? " \(Figures.count(exits.count)) times" : ""
             let causes = Set(exits.compactMap(\.cause)).sorted().joined(separator: ", ")
             let circumstance =
-                exits.allSatisfy(\.isSelfFencing)
+                exits.allSatisfy { $0.selfFencing == .cutOff }
                 ? "after it was cut off" : "without a signal from the lab"
             return "\(name) exited\(count) \(circumstance)"
                 + (causes.isEmpty ? "." : " (\(causes)).")
