@@ -332,7 +332,8 @@ let package = Package(
         edge(
             "Lab/Runner/Runs",
             [
-                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Documents",
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
+                "Documents",
                 "EtcdAPI", "EtcdClient", "Experiments", "Faults", "GRPCTransport", "Histories",
                 "HTTP", "LabPlatform", "Launchers", "Platform", "Reports", "Supervision",
                 "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,

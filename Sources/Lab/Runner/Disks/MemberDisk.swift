@@ -64,10 +64,16 @@ package final class MemberDisk: Sendable {
     }
 
     private let tern: String
+    package let outsideSyncs: OutsideSyncs?
     private let state: Mutex<State>
 
     /// A healthy disk; `tern` is the executable that installs the filter.
-    package init(_ interception: DiskInterception, tern: String = "/proc/self/exe") {
+    package init(
+        _ interception: DiskInterception,
+        outsideSyncs: OutsideSyncs? = nil,
+        tern: String = "/proc/self/exe"
+    ) {
+        self.outsideSyncs = outsideSyncs
         self.state = Mutex(State(interception: interception))
         self.tern = tern
     }
@@ -88,10 +94,15 @@ package final class MemberDisk: Sendable {
             self.state.withLock { $0.changes.contains(id) }
         }
         self.state.withLock { $0.directories = reader.directories }
+        self.outsideSyncs?.takeMarkers(of: reader.directories)
         DetachedThread.start {
             var call = tern_disk_call()
             while tern_disk_receive(listener.descriptor, &call) {
-                self.serve(reader.read(call), id: call.id, thread: call.thread, listener)
+                let own = reader.read(call)
+                if own == nil, [.TERN_DISK_SYNC, .TERN_DISK_SYNC_MAPPING].contains(call.action) {
+                    self.outsideSyncs?.note(call)
+                }
+                self.serve(own, id: call.id, thread: call.thread, listener)
             }
         }
         return child
@@ -111,6 +122,9 @@ package final class MemberDisk: Sendable {
     package func processEnded() {
         self.state.withLock { state in
             if let seed = state.outage {
+                let wasSyncedOutside =
+                    self.outsideSyncs?.takeMarkers(of: state.directories) ?? false
+                if wasSyncedOutside { state.changes.keepAllUntested() }
                 var random = SeededRandom(seed: seed)
                 state.lastLoss = Result { () throws(PlatformError) in
                     try state.changes.lose(by: &random)

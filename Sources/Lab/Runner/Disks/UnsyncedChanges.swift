@@ -60,9 +60,7 @@ struct UnsyncedChanges {
                 self.files[id] = nil
                 self.untested.asynchronous.insert(id)
             }
-        case .opaque:
-            self.commitAll()
-            self.untested.includesAll = true
+        case .opaque: self.keepAllUntested()
         case .allocate(let file, let size):
             if size > Files.size(file) ?? 0 { self.resize(file, to: size) }
         case .truncate(let file, let size): self.resize(file, to: size)
@@ -82,6 +80,12 @@ struct UnsyncedChanges {
             // A file may have left the directories, where its syncs are not seen.
             self.commitAll()
         }
+    }
+
+    /// Stops following the changes, because any file may be synced unseen.
+    mutating func keepAllUntested() {
+        self.commitAll()
+        self.untested.includesAll = true
     }
 
     mutating func commitAll() {

@@ -69,6 +69,48 @@ import Testing
         return try await disk.start(plan, directories: [scratch.path])
     }
 
+    @Test(arguments: [
+        ("os.fsync(os.open('../one/log', 0))", false, true),
+        ("os.fsync(os.open('../one/log', 0))", true, true),
+        ("libc.syncfs(os.open('.', 0))", false, true),
+        ("libc.syncfs(os.open('.', 0))", true, false),
+        ("os.fsync(make('own'))", false, false),
+    ])
+    func `a sync by another program leaves the files untested`(
+        script: String,
+        isMember: Bool,
+        isKept: Bool
+    ) async throws {
+        let scratch = try TemporaryDirectory()
+        let tern = try BuiltTool.path("tern")
+        let root = "\(scratch.path)/data"
+        let syncs = OutsideSyncs(root: root, markerDirectory: scratch.path, tern: tern)
+        func run(_ script: String, in name: String, on disk: MemberDisk?) async throws {
+            let directory = "\(root)/\(name)"
+            try Files.makeDirectories(directory)
+            let plan = ProcessPlan(
+                "python3",
+                ["-BSc", Self.prelude + script],
+                workingDirectory: directory
+            )
+            let child =
+                if let disk {
+                    try await disk.start(plan, directories: [directory])
+                } else {
+                    try await OutsideSyncs.start(plan, watchedBy: syncs)
+                }
+            #expect(await child.wait() == .exited(0))
+        }
+        let disk = MemberDisk(.writes, outsideSyncs: syncs, tern: tern)
+        let other = MemberDisk(.writes, outsideSyncs: syncs, tern: tern)
+        try await run("make('log', b'data'); sync_directory()", in: "one", on: disk)
+        try await run(script, in: "other", on: isMember ? other : nil)
+        disk.cutPower(seed: 1)
+        disk.processEnded()
+        #expect(try Files.readText("\(scratch.path)/data/one/log") == (isKept ? "data" : ""))
+        #expect(disk.untestedFiles.isEmpty != isKept)
+    }
+
     @Test func `a power loss keeps what was synced, and a legal part of the rest`() async throws {
         let script = """
             log = make('log', b'a' * 4096)

@@ -1,3 +1,4 @@
+package import Disks
 import Clusters
 import Glibc
 package import Platform
@@ -11,7 +12,8 @@ package enum CapturedCommand {
         of plan: ProcessPlan,
         for operation: String,
         within limit: Duration? = nil,
-        endsChildren: Bool = false
+        endsChildren: Bool = false,
+        outsideSyncs: OutsideSyncs? = nil
     ) async throws -> String {
         var plan = plan
         let (output, errors) = (try Pipe.open(), try Pipe.open())
@@ -22,7 +24,7 @@ package enum CapturedCommand {
         let child: ChildProcess
         do {
             defer { for end in [output.write, errors.write] { Files.close(end) } }
-            child = try await ChildProcess.start(plan)
+            child = try await OutsideSyncs.start(plan, watchedBy: outsideSyncs)
         }
         let timeout = limit.map { limit in
             Task {

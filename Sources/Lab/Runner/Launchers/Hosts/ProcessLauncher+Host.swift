@@ -49,7 +49,8 @@ extension ProcessLauncher: Host {
             self.members[member.name]?.ownDirectory = cluster.ownDirectory(of: member)
             guard let interception = cluster.diskInterception else { continue }
             let initial = cluster.defersWriteInterception == true ? .syncs : interception
-            let disk = self.disk(of: member.name) ?? MemberDisk(initial)
+            let outsideSyncs = OutsideSyncs(of: cluster, runtimeDirectory: self.runtimeDirectory)
+            let disk = self.disk(of: member.name) ?? MemberDisk(initial, outsideSyncs: outsideSyncs)
             // Faults are numbered from 1.
             disk.set(cluster.syncTime.map { .slow($0) }, for: 0)
             self.members[member.name]?.storage = (disk, cluster.storage(of: member))

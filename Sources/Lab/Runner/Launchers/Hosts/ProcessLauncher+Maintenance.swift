@@ -1,3 +1,4 @@
+import Disks
 import Clusters
 package import ClusterModel
 import Platform
@@ -16,7 +17,8 @@ extension ProcessLauncher {
             of: self.plan(of: command, for: member, on: place, adding: variables),
             for: title,
             within: limit,
-            endsChildren: true
+            endsChildren: true,
+            outsideSyncs: self.disk(of: place)?.outsideSyncs
         )
     }
 }

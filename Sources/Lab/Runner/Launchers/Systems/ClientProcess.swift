@@ -1,3 +1,4 @@
+package import Disks
 import Basics
 package import ClusterModel
 import Glibc
@@ -41,7 +42,11 @@ package actor ClientProcess {
     private var id = 0
     private var operations = ClientRequest.basicOperations
 
-    package init(_ plan: ProcessPlan, log: MemberLog) async throws {
+    package init(
+        _ plan: ProcessPlan,
+        log: MemberLog,
+        outsideSyncs: OutsideSyncs? = nil
+    ) async throws {
         let (input, output, errors) = (try Pipe.open(), try Pipe.open(), try log.openInput())
         defer { for end in [input.read, output.write, errors] { Files.close(end) } }
         self.environment = plan.environment
@@ -51,7 +56,7 @@ package actor ClientProcess {
         plan.standardError = .descriptor(errors)
         self.output = CapturedCommand.chunks(from: output.read)
         _ = fcntl(input.write, F_SETFL, O_NONBLOCK)
-        do { self.child = try await ChildProcess.start(plan) } catch {
+        do { self.child = try await OutsideSyncs.start(plan, watchedBy: outsideSyncs) } catch {
             Files.close(input.write)
             throw error
         }

@@ -1,3 +1,4 @@
+import Disks
 package import ClusterModel
 import Clusters
 import Glibc
@@ -20,7 +21,10 @@ extension ProcessLauncher {
         defer { Files.close(log) }
         plan.standardOutput = .descriptor(log)
         plan.standardError = .descriptor(log)
-        let child = try await ChildProcess.start(plan)
+        let child = try await OutsideSyncs.start(
+            plan,
+            watchedBy: self.disk(of: member)?.outsideSyncs
+        )
         defer { child.signalGroup(SIGKILL) }
         await pollUntil(within: limit) { child.exitStatus != nil }
         return child.exitStatus

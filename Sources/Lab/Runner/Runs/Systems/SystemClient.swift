@@ -1,3 +1,4 @@
+import Disks
 import Basics
 import Workloads
 import Experiments
@@ -14,6 +15,7 @@ actor SystemClient: ValueClient {
     /// Its variables follow the roster.
     private let plan: @Sendable () -> ProcessPlan
     private let log: MemberLog
+    private let outsideSyncs: OutsideSyncs?
     private let errors: ErrorLabels
     private let session: RunSession
     private let timeout: Duration
@@ -27,6 +29,7 @@ actor SystemClient: ValueClient {
     init(
         _ plan: @escaping @Sendable () -> ProcessPlan,
         log: MemberLog,
+        outsideSyncs: OutsideSyncs?,
         errors: ErrorLabels,
         session: RunSession,
         timeout: Duration,
@@ -35,6 +38,7 @@ actor SystemClient: ValueClient {
         self.processCount = processCount
         self.plan = plan
         self.log = log
+        self.outsideSyncs = outsideSyncs
         self.errors = errors
         self.session = session
         self.timeout = timeout
@@ -126,7 +130,11 @@ actor SystemClient: ValueClient {
         let problem: String
         var started: ClientProcess?
         do {
-            let process = try await ClientProcess(self.plan(), log: self.log)
+            let process = try await ClientProcess(
+                self.plan(),
+                log: self.log,
+                outsideSyncs: self.outsideSyncs
+            )
             started = process
             try await process.open(settings: self.session.experiment.settings)
             if let operation {

@@ -1,3 +1,4 @@
+import Disks
 import Basics
 import ClusterCommands
 import ClusterModel
@@ -58,9 +59,11 @@ struct SystemTarget: LoadTarget {
     private func client(_ number: Int?, of member: ResolvedMember) -> SystemClient {
         let experiment = self.supervision.session.experiment
         let isCanary = number == experiment.clients
+        let directory = ClusterDirectory(path: self.cluster.stateDirectory)
         return SystemClient(
             { self.system.clientPlan(for: member, of: self.cluster) },
             log: self.log,
+            outsideSyncs: OutsideSyncs(of: self.cluster, runtimeDirectory: directory.runtimePath),
             errors: self.errors,
             session: self.supervision.session,
             timeout: number == nil ? max(experiment.timeout, .seconds(5)) : experiment.timeout,

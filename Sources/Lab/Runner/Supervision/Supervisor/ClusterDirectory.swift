@@ -64,7 +64,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     package var consentPath: String { "\(self.path)/faults-allowed" }
     /// Names the members whose logs a failed first start has left, in a directory that the user has named.
     package var failurePath: String { "\(self.path)/tern-start-failed" }
-    var runtimePath: String { "\(self.path)/notify" }
+    package var runtimePath: String { "\(self.path)/notify" }
 
     /// Where it can be read why a cluster did not come up.
     package var logs: [String] { [self.supervisorLogPath, self.logsPath, self.failurePath] }
