@@ -48,14 +48,16 @@ func core(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
 func edge(
     _ path: String,
     _ dependencies: [Target.Dependency] = [],
-    resources: [Resource]? = nil
+    resources: [Resource]? = nil,
+    linkerSettings: [LinkerSetting]? = nil
 ) -> Target {
     .target(
         name: name(of: path),
         dependencies: dependencies,
         path: "Sources/\(path)",
         resources: resources,
-        swiftSettings: strict
+        swiftSettings: strict,
+        linkerSettings: linkerSettings
     )
 }
 
@@ -105,6 +107,7 @@ let package = Package(
             path: "Sources/Shared/C/COpenSSLExit"
         ),
         .target(name: "CPlatform", path: "Sources/Shared/C/CPlatform"),
+        .target(name: "CYAMLEvents", path: "Sources/Shared/C/CYAMLEvents"),
         .target(
             name: "CResolver",
             path: "Sources/Shared/C/CResolver",
@@ -227,7 +230,7 @@ let package = Package(
                 "PeerTransport", "Platform", "ReplicaCore", "StoreBasics", "StorePlatform", "TLS",
             ] + nio
         ),
-        edge("Shared/YAMLChecks", [yams]),
+        edge("Shared/YAMLChecks", ["CYAMLEvents"]),
         edge(
             "Lab/Runner/Clusters",
             [
@@ -287,8 +290,9 @@ let package = Package(
                 "Access", "Backends", "Basics", "COpenSSL", "DataDirectories", "EtcdAPI",
                 "EtcdClient", "GRPCTransport", "HTTP", "MVCC", "PeerTransport", "Platform", "Raft",
                 "ReplicaCore", "Storage", "StoreBasics", "StorePlatform", "TLS", "V2", "YAMLChecks",
-                nioHTTP, .product(name: "NIOWebSocket", package: "swift-nio"), yams,
-            ] + nio
+                nioHTTP, .product(name: "NIOWebSocket", package: "swift-nio"),
+            ] + nio,
+            linkerSettings: [.linkedLibrary("yaml")]
         ),
         edge(
             "Lab/Runner/Documents",
@@ -470,7 +474,7 @@ let package = Package(
             path: "Tests/Shared/X509Support",
             swiftSettings: strict
         ),
-        tests("Shared/BasicsTests", ["Basics", "YAMLChecks"]),
+        tests("Shared/BasicsTests", ["Basics", "YAMLChecks", yams]),
         tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
         tests("Shared/X509Tests", ["COpenSSL", "Platform", "TLS", "X509Support"]),
         tests("Store/Core/AccessTests", ["Access", "Basics", "EtcdAPI"]),

@@ -1,9 +1,7 @@
-import CYaml
-
 /// The limits of every YAML file, checked on the parser's events before a tree is built.
 ///
-/// Aliases let a small file describe an enormous tree. Yams shares the nodes, but hashes every key of a
-/// mapping in full, so no limit can be checked after it has parsed the file.
+/// Aliases let a small file describe an enormous tree. A tree shares the nodes, but the search for
+/// duplicate keys hashes every key in full, so no limit can be checked after the tree is built.
 package enum YAMLLimits {
     /// More than any file of ours needs; keeps a mistaken argument from filling memory.
     package static let fileBytesMax = 1 << 20
@@ -24,47 +22,27 @@ package enum YAMLLimits {
 
     /// Checks the first document in linear time, up to its first syntax error, which is the caller's to report.
     package static func check(_ text: String) throws(Violation) {
-        var text = text
-        if let violation = text.withUTF8(Self.violation) { throw violation }
-    }
-
-    private static func violation(in text: UnsafeBufferPointer<UInt8>) -> Violation? {
-        guard let start = text.baseAddress else { return nil }
-        let directives = text.indices.count {
-            text[$0] == 0x25 && text[$0...].starts(with: "%TAG".utf8)
+        let bytes = Array(text.utf8)
+        let directives = bytes.indices.count {
+            bytes[$0] == 0x25 && bytes[$0...].starts(with: "%TAG".utf8)
         }
         guard directives <= Self.tagDirectivesMax else {
             let sentence = "the file has more than \(Self.tagDirectivesMax) %TAG directives"
-            return Violation(line: 1, column: 1, sentence: sentence)
+            throw Violation(line: 1, column: 1, sentence: sentence)
         }
-        let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
-        defer { parser.deallocate() }
-        yaml_parser_initialize(parser)
-        defer { yaml_parser_delete(parser) }
-        // As Yams does; the detection of an encoding would also skip a byte order mark.
-        yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
-        yaml_parser_set_input_string(parser, start, text.count)
+        let parser = YAMLEventParser(text)
         var tree = ExpandedTree()
-        var event = yaml_event_t()
-        while yaml_parser_parse(parser, &event) == 1 {
-            defer { yaml_event_delete(&event) }
-            if event.type == YAML_DOCUMENT_END_EVENT || event.type == YAML_STREAM_END_EVENT {
-                break
-            }
+        while let event = try? parser.next() {
             tree.add(event)
             if let sentence = tree.excess {
-                let mark = event.start_mark
-                return Violation(line: mark.line + 1, column: mark.column + 1, sentence: sentence)
+                throw Violation(line: event.line, column: event.column, sentence: sentence)
             }
         }
-        return nil
     }
 }
 
 /// The size of a document so far, as if its aliases were written out.
 private struct ExpandedTree {
-    private typealias Name = UnsafeMutablePointer<yaml_char_t>?
-
     private struct Size {
         var values = 0
         var bytes = 0
@@ -89,31 +67,26 @@ private struct ExpandedTree {
         }
     }
 
-    mutating func add(_ event: yaml_event_t) {
-        switch event.type {
-        case YAML_SCALAR_EVENT:
-            self.begin(anchor: event.data.scalar.anchor, tag: event.data.scalar.tag)
-            self.total.bytes += event.data.scalar.length
+    mutating func add(_ event: YAMLEvent) {
+        switch event.kind {
+        case .scalar(let text, _):
+            self.begin(event)
+            self.total.bytes += text.utf8.count
             self.end()
-        case YAML_SEQUENCE_START_EVENT:
-            self.begin(anchor: event.data.sequence_start.anchor, tag: event.data.sequence_start.tag)
-        case YAML_MAPPING_START_EVENT:
-            self.begin(anchor: event.data.mapping_start.anchor, tag: event.data.mapping_start.tag)
-        case YAML_SEQUENCE_END_EVENT, YAML_MAPPING_END_EVENT:
-            self.end()
-        case YAML_ALIAS_EVENT:
-            guard let size = self.anchors[String(cString: event.data.alias.anchor)] else { return }
+        case .sequenceStart, .mappingStart: self.begin(event)
+        case .collectionEnd: self.end()
+        case .alias(let name):
+            guard let size = self.anchors[name] else { return }
             self.total.values += size.values
             self.total.bytes += size.bytes
             self.total.depth = max(self.total.depth, self.open.count + size.depth)
-        default: break
         }
     }
 
-    private mutating func begin(anchor: Name, tag: Name) {
-        self.open.append((anchor.map { String(cString: $0) }, self.total))
+    private mutating func begin(_ event: YAMLEvent) {
+        self.open.append((event.anchor, self.total))
         self.total.values += 1
-        self.total.bytes += tag.map { String(cString: $0).utf8.count } ?? 0
+        self.total.bytes += event.tag?.utf8.count ?? 0
         self.total.depth = self.open.count - 1
     }
 

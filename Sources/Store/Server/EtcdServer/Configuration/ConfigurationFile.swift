@@ -2,10 +2,6 @@ import Basics
 import Platform
 import StoreBasics
 import YAMLChecks
-import Yams
-
-// Yams brings in Foundation and ICU (decision 0010). In `ternd`, only this file, `PlainScalar` and
-// `YAMLChecks` use it. It adds less than a millisecond to the start.
 
 /// etcd's configuration file: YAML whose keys are the flags' names, with a few nested groups.
 ///
@@ -45,45 +41,31 @@ struct ConfigurationFile {
     }
 
     /// The first document, as etcd reads no other; nil when it is empty or no YAML.
-    private mutating func root(of typos: YAMLTypos) -> Node? {
-        do {
-            let root = try Self.parse(typos.mended)
-            return root?.null == nil ? root : nil
-        } catch let violation as YAMLLimits.Violation {
-            self.problems.append((violation.line, violation.sentence))
-        } catch YamlError.duplicatedKeysInMapping(let keys, let context) {
-            let names = keys.joined(separator: ", ")
-            self.problems.append((context.mark.line, "\(names) is set twice; remove one"))
+    private mutating func root(of typos: YAMLTypos) -> YAMLNode? {
+        do throws(YAMLComposer.Failure) {
+            guard let root = try YAMLComposer.firstDocument(in: typos.mended) else { return nil }
+            return root.isNull ? nil : root
         } catch {
-            guard let tabs = typos.tabs else {
-                self.problems.append(Self.problem(of: error))
-                return nil
+            switch error {
+            case .limit(let violation):
+                self.problems.append((violation.line, violation.sentence))
+            case .duplicateKeys(let line, let keys):
+                let names = keys.joined(separator: ", ")
+                self.problems.append((line, "\(names) is set twice; remove one"))
+            case .syntax(let line, let problem):
+                guard let tabs = typos.tabs else {
+                    self.problems.append((line, "invalid YAML: \(problem)"))
+                    return nil
+                }
+                self.problems.append((tabs.line, tabs.sentence))
+                // Near enough to what the author means for the rest to be judged as well.
+                return try? YAMLComposer.firstDocument(in: typos.mended.replacing("\t", with: " "))
             }
-            self.problems.append((tabs.line, tabs.sentence))
-            // Near enough to what the author means for the rest to be judged as well.
-            return try? Self.parse(typos.mended.replacing("\t", with: " "))
-        }
-        return nil
-    }
-
-    private static func parse(_ text: String) throws -> Node? {
-        try YAMLLimits.check(text)
-        return try Parser(yaml: text).nextRoot()
-    }
-
-    private static func problem(of error: any Error) -> (line: Int, sentence: String) {
-        switch error {
-        case YamlError.scanner(_, let problem, let mark, _),
-            YamlError.parser(_, let problem, let mark, _),
-            YamlError.composer(_, let problem, let mark, _):
-            return (mark.line, "invalid YAML: \(problem)")
-        default:
-            let words = "\(error)".split(whereSeparator: \.isNewline).joined(separator: " ")
-            return (0, "is not valid YAML: \(words)")
+            return nil
         }
     }
 
-    private mutating func takeAll(_ root: Node) {
+    private mutating func takeAll(_ root: YAMLNode) {
         guard let mapping = root.mapping else {
             self.problems.append((0, "must be a mapping of flag names to values"))
             return
@@ -101,15 +83,15 @@ struct ConfigurationFile {
     }
 
     /// A mapping's keys in the order in which the later of two spellings wins: the lower-case one.
-    private static func sorted(_ mapping: Node.Mapping) -> [(String, Node)] {
-        mapping.compactMap { key, node in key.scalar.map { ($0.string, node) } }
+    private static func sorted(_ mapping: [YAMLNode.Pair]) -> [(String, YAMLNode)] {
+        mapping.compactMap { pair in pair.key.scalar.map { ($0.text, pair.value) } }
             .sorted { $0.0 < $1.0 }
     }
 
-    private mutating func takeGroup(_ name: String, _ node: Node) {
-        if node.null != nil { return }
+    private mutating func takeGroup(_ name: String, _ node: YAMLNode) {
+        if node.isNull { return }
         guard let mapping = node.mapping, let keys = Self.groups[name] else {
-            self.problems.append((node.mark?.line ?? 0, "\(name) must be a mapping"))
+            self.problems.append((node.line, "\(name) must be a mapping"))
             return
         }
         for (key, value) in Self.sorted(mapping) {
@@ -124,19 +106,18 @@ struct ConfigurationFile {
         }
     }
 
-    private mutating func remark(_ key: String, _ node: Node) {
-        let line = node.mark.map { ":\($0.line)" } ?? ""
-        self.remarks.append("\(self.path)\(line): unknown setting \(key) is ignored")
+    private mutating func remark(_ key: String, _ node: YAMLNode) {
+        self.remarks.append("\(self.path):\(node.line): unknown setting \(key) is ignored")
     }
 
-    private mutating func take(_ flag: Flag, _ node: Node, at place: String) {
+    private mutating func take(_ flag: Flag, _ node: YAMLNode, at place: String) {
         guard let value = self.text(node, of: flag, at: place) else { return }
         // An empty text leaves a default alone.
         if value.isEmpty { return }
         if let refusal = flag.refusal(of: value) {
             self.problems.append(
                 (
-                    node.mark?.line ?? 0,
+                    node.line,
                     "invalid value \(refusal.value) for \(place): \(refusal.reason)"
                 )
             )
@@ -145,7 +126,7 @@ struct ConfigurationFile {
     }
 
     /// The value as a command line would have it; nil when there is none or it is of another kind.
-    private mutating func text(_ node: Node, of flag: Flag, at place: String) -> String? {
+    private mutating func text(_ node: YAMLNode, of flag: Flag, at place: String) -> String? {
         let text: String?
         if let items = node.sequence {
             let words = items.compactMap { $0.scalar.flatMap { PlainScalar($0).words } }
@@ -163,10 +144,10 @@ struct ConfigurationFile {
             text = nil
         }
         if text == nil {
-            let isQuoted = node.scalar.map { $0.style != .plain && $0.style != .any } ?? false
+            let isQuoted = node.scalar.map { !$0.isPlain } ?? false
             let remedy = isQuoted ? ", without quotes" : ""
             self.problems.append(
-                (node.mark?.line ?? 0, "\(place) must be \(flag.demand)\(remedy)")
+                (node.line, "\(place) must be \(flag.demand)\(remedy)")
             )
         }
         return text

@@ -1,6 +1,5 @@
 import Basics
 import StoreBasics
-import Yams
 
 /// What a scalar of a configuration file is by YAML 1.1, which etcd reads its file with.
 ///
@@ -14,13 +13,12 @@ enum PlainScalar: Equatable {
     case number(Double)
     case text(String)
 
-    init(_ scalar: Node.Scalar) {
-        let isPlain = scalar.style == .plain || scalar.style == .any
-        let isText = !isPlain || scalar.tag.description == "tag:yaml.org,2002:str"
-        self = isText ? .text(scalar.string) : Self(plain: scalar.string)
+    init(_ scalar: YAMLNode.Scalar) {
+        let isText = !scalar.isPlain || scalar.tag == YAMLNode.stringTag
+        self = isText ? .text(scalar.text) : Self(plain: scalar.text)
     }
 
-    private init(plain text: String) {
+    init(plain text: String) {
         switch text {
         case "", "~", "null", "Null", "NULL": self = .nothing
         case "y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON":

@@ -93,6 +93,18 @@ private func configuration(
             #"FILE:1: invalid value "New" for initial-cluster-state: valid values: new, existing"#
         ),
         ("name: a\npre-vote: maybe", "FILE:2: pre-vote must be true or false"),
+        ("x: 1\nname: *a", "FILE:2: invalid YAML: found undefined alias"),
+        ("x: &a [*a]", "FILE:1: invalid YAML: found undefined alias"),
+        (
+            "x: 1\nname: a: b",
+            "FILE:2: invalid YAML: mapping values are not allowed in this context"
+        ),
+        ("x: é\n\nname: \u{1B}", "FILE:3: invalid YAML: control characters are not allowed"),
+        ("x: 1\nname: \0", "FILE:2: invalid YAML: control characters are not allowed"),
+        ("x: 1\n'name': a\nname: b", "FILE:2: name is set twice; remove one"),
+        ("&k name: a\n*k : b", "FILE:1: name is set twice; remove one"),
+        ("x:\n  b: 1\n  a: 1\n  b: 2\n  !!str a: 2", "FILE:3: a, b is set twice; remove one"),
+        ("[a]: 1\n['a']: 2", "FILE:1: a key is set twice; remove one"),
         ("- a", "FILE must be a mapping of flag names to values"),
         (
             "client-transport-security:\n  cert-file: /a",
@@ -123,6 +135,13 @@ private func configuration(
             ("NAME: n0\nname: n1", \.name, "n1"),
             ("name: 010", \.name, "8"),
             ("name: '010'", \.name, "010"),
+            ("name: !!str 010", \.name, "010"),
+            ("name: >-\n  010", \.name, "010"),
+            ("x: &a one\nz: &a two\nname: *a", \.name, "two"),
+            ("x: &a {reuse-port: true}\nsocket-options: *a", \.reusesPort, "true"),
+            ("1: x\n'1': x\nname: a", \.name, "a"),
+            ("name: a\n---\nname: [", \.name, "a"),
+            ("name: '\u{FEFF}a'", \.name, "a"),
             ("name: 1.50", \.name, "1.5"),
             ("name: _1", \.name, "_1"),
             ("name: no", \.name, "false"),
