@@ -72,9 +72,8 @@ package struct Capabilities: Sendable {
                 self.lack(of:)
             ).first
         }
-        if fault.link != nil, fault.targets.contains(where: self.isDependency) {
-            return
-                "the links of a dependency or a Kubernetes component cannot be cut; pause it instead"
+        if let link = fault.link, fault.targets.contains(where: self.isDependency) {
+            return self.obstacle(toServiceLinks: link, of: fault.targets)
         }
         if fault.link == nil, !fault.targets.allSatisfy(self.isService) {
             return "members and services need a fault each"
@@ -85,6 +84,22 @@ package struct Capabilities: Sendable {
                 + " isolated, or cut off from members in both directions"
         }
         return fault.needsLeader ? self.lack(of: .store(.leader)) : nil
+    }
+
+    /// Of the cluster file's services, only apiservers behind an endpoint have proxies.
+    private func obstacle(toServiceLinks link: LinkFault, of targets: [Target]) -> String? {
+        let apiservers = self.cluster.proxiedAPIServers.map(Target.member)
+        guard let first = targets.first(where: apiservers.contains) else {
+            let isAPIServer = targets.contains { self.cluster.apiserverNames.contains("\($0)") }
+            return
+                "the links of a dependency or a Kubernetes component cannot be cut; pause it instead"
+                + (isAPIServer ? ", or add kubernetes.endpoint to the cluster file" : "")
+        }
+        if let silenced = link.cutOffFromClients, silenced.allSatisfy(apiservers.contains) {
+            return nil
+        }
+        return
+            "an apiserver can be cut off only from all its clients, as in \"blackhole \(first)\" or \"cut \(first) @clients\""
     }
 
     private func serviceObstacle(to fault: Fault) -> String? {

@@ -12,6 +12,7 @@ package enum ClusterEdit: Hashable, Sendable {
     case allowStart(Duration)
     /// Doubles the timeout and the failure threshold of the liveness probe, to at least these values.
     case relaxLivenessProbe(timeoutMin: Duration, thresholdMin: Int)
+    case setEndpointCheck(ControlPlaneEndpoint.Check)
     case addMembers(total: Int)
     /// Assigns the members to these zones in turn.
     case spread(zones: [String])

@@ -18,6 +18,7 @@ package struct ControlPlane: Codable, Hashable, Sendable {
     package var controllerManagerFlags: [ServerFlag] = []
     /// The port of each apiserver, once it is resolved.
     package var ports: [Int] = []
+    package var endpoint: ControlPlaneEndpoint?
 
     package init() {}
 
@@ -35,7 +36,8 @@ package struct ControlPlane: Codable, Hashable, Sendable {
     }
 
     package func components(members: Int) -> [String] {
-        self.apiservers(members: members) + self.managers
+        let balancers = self.endpoint == nil ? [] : [ControlPlaneEndpoint.name]
+        return self.apiservers(members: members) + self.managers + balancers
     }
 }
 

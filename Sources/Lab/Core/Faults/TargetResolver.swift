@@ -30,6 +30,8 @@ public struct TargetResolver: Sendable {
     package var mainMembers: [String]?
     /// The Kubernetes components on the node of each member.
     package var components: [String: [String]] = [:]
+    /// The apiservers that can be cut off from their clients.
+    package var proxiedAPIServers: [String] = []
     /// Whether halves and rings are drawn, which simulated members, all alike, do not need.
     public var shuffles = true
 

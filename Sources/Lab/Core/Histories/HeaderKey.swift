@@ -9,6 +9,7 @@ package enum HeaderKey: String {
     case livenessCheck, livenessPort, livenessDefect, startupCheck, startupPort, startupDefect
     case release, flagNames, servesKubernetes, differsIn, assessCommand, advisedCommand
     case indirectFlags, doubtfulProbes
+    case endpointCheck, endpointTiming, endpointCloses, topology
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

@@ -47,8 +47,10 @@ public struct HistoryWriter: Sendable {
     public static let formatVersionWithSystems: Int64 = 7
     /// The version with transactions of steps without revisions.
     public static let formatVersionWithValueSteps: Int64 = 8
+    /// The version in which a control plane has an endpoint.
+    public static let formatVersionWithEndpoint: Int64 = 9
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 8
+    public static let formatVersionMax: Int64 = 9
 
     public init() {}
 
@@ -64,6 +66,9 @@ public struct HistoryWriter: Sendable {
         if hasForeignWrites { needed = Self.formatVersionWithForeignWrites }
         if fields.contains(where: { $0.name == HeaderKey.system.rawValue }) {
             needed = Self.formatVersionWithSystems
+        }
+        if fields.contains(where: { $0.name == HeaderKey.endpointCheck.rawValue }) {
+            needed = Self.formatVersionWithEndpoint
         }
         self.number("version", max(needed, versionMin))
         if hasForeignWrites { self.field(Self.foreignWrites) }

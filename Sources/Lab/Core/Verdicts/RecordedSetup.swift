@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Histories
 
 /// The settings in a history's header that its figures depend on.
@@ -13,6 +14,7 @@ package struct RecordedSetup: Sendable {
     package let apiservers: [String]
     /// The Kubernetes components, including the apiservers; none is a member of the store.
     package let components: [String]
+    package let endpoint: ControlPlaneEndpoint?
 
     let managerCount: Int
     /// Whether a member has `unsafe-no-fsync`.
@@ -25,6 +27,14 @@ package struct RecordedSetup: Sendable {
     let syncTime: Int64?
     /// The shortest start that a probe can end, in nanoseconds.
     let startLimit: Int64?
+
+    /// Whether the load went through the endpoint, so that each request may have had another apiserver.
+    package var isBalanced: Bool { self.endpoint != nil && !self.apiservers.isEmpty }
+
+    /// The servers that took the lab's API requests.
+    var apiRoutes: [String] {
+        self.apiservers + (self.isBalanced ? [ControlPlaneEndpoint.name] : [])
+    }
 
     package init(of history: History) {
         func amount(_ key: HeaderKey) -> Int64? {
@@ -50,6 +60,7 @@ package struct RecordedSetup: Sendable {
             .sorted { $0.key < $1.key }.map { ($0.key, $0.value.map { $0[0] }) }
         let apiservers = history.words(of: .apiservers)
         self.apiservers = apiservers
+        self.endpoint = ControlPlaneEndpoint(recordedIn: history)
         self.components =
             apiservers + history.words(of: .components).filter { !apiservers.contains($0) }
     }

@@ -146,7 +146,7 @@ package struct RunCourse: Sendable {
 
     /// Whether the load's requests went to apiservers instead of members.
     package var isLoadOnAPI: Bool {
-        self.setup.apiservers.contains { self.failedRequests.members[$0] != nil }
+        self.setup.apiRoutes.contains { self.failedRequests.members[$0] != nil }
     }
 
     /// The longest time for which the lab itself held somebody up; nil when it was never late.

@@ -51,21 +51,22 @@ extension VerdictJSON {
     }
 
     static func failures(_ failures: FailedRequests) -> JSONText {
-        func fields(_ count: RequestCount) -> Fields {
-            [
-                ("requests", .integer(count.requests)), ("failed", .integer(count.failed)),
-                ("time", .optional(count.time)), ("failedTime", .optional(count.failedTime)),
-            ]
-        }
         let members = failures.members.sorted { $0.key < $1.key }.map {
-            ($0.key, JSONText.object(fields($0.value)))
+            ($0.key, JSONText.object(Self.fields(of: $0.value)))
         }
         return .object(
-            fields(failures.total) + [
+            Self.fields(of: failures.total) + [
                 ("members", .object(members)),
-                ("application", .object(fields(failures.application))),
+                ("application", .object(Self.fields(of: failures.application))),
             ]
         )
+    }
+
+    static func fields(of count: RequestCount) -> [(String, JSONText)] {
+        [
+            ("requests", .integer(count.requests)), ("failed", .integer(count.failed)),
+            ("time", .optional(count.time)), ("failedTime", .optional(count.failedTime)),
+        ]
     }
 
     private static func exit(_ exit: UnplannedExit) -> JSONText {

@@ -45,9 +45,10 @@ enum VerdictJSON {
             ("errors", .array(report.errors.map(Self.error))),
             ("agreement", report.agreement.map(Self.agreement) ?? .null),
         ]
+        let endpoint = EndpointWords(report: report).map { [("endpoint", $0.json)] } ?? []
         return JSONText.object(
             fields + Self.figures(of: report.judgement.course) + Self.program(report)
-                + Self.assessment(report.assessment)
+                + Self.assessment(report.assessment) + endpoint
         ).indented()
     }
 

@@ -42,6 +42,7 @@ struct DoctorCommand: AsyncParsableCommand {
             } else {
                 await Doctor.examine()
             }
+        findings += cluster.map(Doctor.examineEndpoint) ?? []
         findings += cluster.map(Doctor.examineFaults) ?? []
         switch self.options.output {
         case .text: print(Screen.output.table(Doctor.text(findings)), terminator: "")

@@ -125,7 +125,7 @@ extension Shell {
 
     @Test(arguments: [
         ("quick --repeat 0", "from 1 to"),
-        ("quick --vary colour=a,b", "store, cluster, flags.NAME or settings.NAME"),
+        ("quick --vary colour=a,b", "store, cluster, endpoint-check, flags.NAME or settings.NAME"),
         ("quick --vary store=etcd,etcd", "different values"),
         ("quick --store etcd --vary store=etcd,tern", "set twice"),
         ("quick --vary flags.election-timeout=1000,soon", "cannot parse"),

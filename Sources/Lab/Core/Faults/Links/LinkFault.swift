@@ -67,6 +67,18 @@ public struct LinkFault: FaultClass, Hashable {
         }
     }
 
+    /// The targets that it cuts off from all clients in both directions; nil if there are none.
+    package var cutOffFromClients: [Target]? {
+        guard self.effect.blocks else { return nil }
+        return switch self.topology {
+        case .around(let targets, withClients: true),
+            .between(let targets, [.clients], oneWay: false),
+            .between([.clients], let targets, oneWay: false):
+            targets
+        default: nil
+        }
+    }
+
     var mechanism: FaultMechanism { .link }
     var isMild: Bool { !self.effect.blocks && self.effect != .reset }
     var isInstant: Bool { self.effect == .reset }
@@ -78,6 +90,9 @@ public struct LinkFault: FaultClass, Hashable {
         var copy = resolver
         var action = FaultAction(links: try resolver.links(of: self.topology))
         if case .around(let targets, _) = self.topology {
+            if self.cutOffFromClients != nil {
+                action.links = try copy.silencingAPIServers(among: targets, in: action.links)
+            }
             action.isolated = try copy.members(of: targets)
         }
         return action

@@ -67,6 +67,15 @@ extension TargetResolver {
         }
     }
 
+    /// Gives each apiserver among the targets, or on their nodes, its links to the clients and no others.
+    func silencingAPIServers(among targets: [Target], in links: [Link]) throws(UnfitFault) -> [Link]
+    {
+        var resolver = self
+        let apiservers = try resolver.processes(of: targets).filter(self.proxiedAPIServers.contains)
+        return links.filter { !$0.names.contains(where: apiservers.contains) }
+            + Self.bothWays(apiservers.map { Link(from: .member($0), to: .clients) })
+    }
+
     /// Every link of `members`, to each other, to the rest and perhaps to the clients.
     private func around(_ members: [String], withClients: Bool) -> [Link] {
         var links: [Link] = []

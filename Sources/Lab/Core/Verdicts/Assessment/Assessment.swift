@@ -19,6 +19,7 @@ package struct Assessment: Sendable {
     package let samples: [(time: Int64, event: SampleEvent)]
     package let roundTrips: [RoundTripEvent]
     package let components: [ComponentCourse]
+    package let endpoint: EndpointCourse?
     /// The judgement's remarks, without those that repeat `notRun`.
     package let remarks: [String]
     package let controllerGaps: [ControllerGap]
@@ -41,6 +42,7 @@ package struct Assessment: Sendable {
         self.samples = history.events(of: SampleEvent.self).sorted { $0.time < $1.time }
         self.roundTrips = history.events(of: RoundTripEvent.self).map(\.event)
         self.components = course.setup.components.map { ComponentCourse(of: $0, in: course) }
+        self.endpoint = EndpointCourse(of: course)
         self.controllerGaps = ControllerGap.all(
             among: self.components,
             until: min(course.timeline.loadEnd, course.duration)

@@ -54,9 +54,10 @@ struct ProgressChecker: Checker {
         guard missing.isEmpty else {
             return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
         }
-        let server =
-            progress.writers.allSatisfy(course.setup.apiservers.contains) ? "apiserver" : "voter"
-        var evidence = [Evidence(progress.writers.count, plan.needsOnlyOne ? "endpoint" : server)]
+        let apiservers = progress.writers.filter(course.setup.apiservers.contains)
+        let server = apiservers.isEmpty ? "voter" : "apiserver"
+        let writers = apiservers.isEmpty ? progress.writers : apiservers
+        var evidence = [Evidence(writers.count, plan.needsOnlyOne ? "endpoint" : server)]
         if !history.watches.isEmpty {
             evidence.append(
                 Evidence(

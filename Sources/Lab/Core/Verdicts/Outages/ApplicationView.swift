@@ -111,6 +111,8 @@ struct ApplicationView {
         in requests: LoadRequests,
         isDown: inout Bool
     ) -> Result {
+        // The client of a load balancer has no other address to try.
+        if requests.isBalanced { return requests.hasFailed(operation) ? .failed : .served }
         let error = requests.history.labels[Int(operation.error)]
         let isWrite = requests.history.operationClass(operation) == .write
         // Only a write that never left has a definite outcome after its timeout.

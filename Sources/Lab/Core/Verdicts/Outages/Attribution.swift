@@ -31,7 +31,7 @@ struct Attribution {
 
     /// Faults on `instances`, the processes of the user's program, cause nothing in the cluster.
     ///
-    /// Faults on Kubernetes components cause no election, and only those on apiservers cause outages.
+    /// Faults on Kubernetes components cause no election, and only those on apiservers or their endpoint cause outages.
     init(
         to faults: [FaultRecord],
         _ timeline: RunTimeline,
@@ -39,7 +39,7 @@ struct Attribution {
         instances: [String],
         end: Int64
     ) {
-        let controllers = setup.components.filter { !setup.apiservers.contains($0) }
+        let controllers = setup.components.filter { !setup.apiRoutes.contains($0) }
         self.timeline = timeline
         self.components = setup.components
         self.candidates = faults.enumerated().filter {
@@ -162,6 +162,7 @@ extension FaultRecord {
     func touches(_ names: [String]) -> Bool { self.ends.contains(where: names.contains) }
 
     func touchesOnly(_ names: [String]) -> Bool {
-        !self.resolved.isEmpty && self.resolved.allSatisfy(names.contains)
+        let processes = self.ends.filter { $0 != LinkEnd.clients.description }
+        return !processes.isEmpty && processes.allSatisfy(names.contains)
     }
 }

@@ -17,6 +17,8 @@ struct LoadRequests: Sendable {
     let timeout: Int64
     /// Whether a client has time left after etcd's own timeout.
     let outlastsServerTimeout: Bool
+    /// See `RecordedSetup.isBalanced`.
+    let isBalanced: Bool
     /// The start of the final phase, or the end of the run.
     let end: Int64
     /// The end of the workload, after which only the canary sends; nil if the history does not record it.
@@ -30,6 +32,7 @@ struct LoadRequests: Sendable {
         self.timeline = timeline
         let setup = RecordedSetup(of: history)
         self.timeout = setup.clientTimeout
+        self.isBalanced = setup.isBalanced
         let serverTimeout = Self.serverTimeoutMin + 2 * (setup.electionTimeout ?? 1_000_000_000)
         self.outlastsServerTimeout = setup.clientTimeout > serverTimeout
         self.end = min(limit, duration)

@@ -83,7 +83,7 @@ struct OutageSearch {
             limit ?? .max,
             Self.ordinaryGap(atLatency: latencies.isEmpty ? 0 : latencies.percentile(25))
         )
-        self.mayBeBalanced = history.isOfExistingCluster
+        self.mayBeBalanced = history.isOfExistingCluster || requests.isBalanced
         self.majority = wanted == .serializableRead ? nil : majority
     }
 

@@ -185,7 +185,7 @@ struct OutageTable {
         // A learner or a removed member gets no requests.
         let servers =
             self.course.isLoadOnAPI
-            ? self.course.setup.apiservers : self.timeline.voters(at: healed)
+            ? self.course.setup.apiRoutes : self.timeline.voters(at: healed)
         for member in fault.hit where servers.contains(member) {
             guard let index = self.history.members.firstIndex(of: member) else { continue }
             let end = min(reach, self.timeline.loadEnd)

@@ -9,6 +9,7 @@ package struct Advice: Sendable, Hashable {
         case sync, electionTimeout, memoryLimit, startupProbe, livenessProbe, alarm, quota
         case members, zones, memberRecords, defragmentation, release, patchRelease, flags,
             compaction
+        case endpointCheck
     }
 
     package let kind: Kind
@@ -31,6 +32,7 @@ extension ReviewEvidence {
         let first = [self.sync, self.knownBugs, self.electionTimeout]
         let last = [
             self.alarm, self.quota, self.compaction, self.members ?? self.zones,
+            self.endpointCheck,
             self.memberRecords, self.requiredPatch, self.removedFlags,
             self.quota == nil ? self.defragmentation : nil,
         ]

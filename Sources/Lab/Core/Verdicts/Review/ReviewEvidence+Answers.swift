@@ -278,11 +278,12 @@ extension ReviewEvidence {
         let members = self.trials(.member)
         let zones = self.trials(.zone)
         guard let worst = members.worstForRequests else { return draft }
+        let requests = self.setup.isBalanced ? "requests through the endpoint" : "API requests"
         let zone = zones.worstForRequests.map {
-            "If a zone is lost, up to \($0.failures.text) of API requests fail, and \(self.controllerGap(in: zones))."
+            "If a zone is lost, up to \($0.failures.text) of \(requests) fail, and \(self.controllerGap(in: zones))."
         }
         let member =
-            "If a member fails, up to \(worst.failures.text) of API requests fail, and \(self.controllerGap(in: members))."
+            "If a member fails, up to \(worst.failures.text) of \(requests) fail, and \(self.controllerGap(in: members))."
         // Only in the stacked topology does a zone take an apiserver with it.
         let isStacked = zones.contains {
             $0.fault.hit.contains(where: self.setup.apiservers.contains)
@@ -290,7 +291,9 @@ extension ReviewEvidence {
         let cause =
             isStacked && worst.failures.share >= Self.noticeableShare
             ? "The apiserver on its node stays up, but has no other member to use." : nil
-        draft.figures = [member, cause, zone]
+        draft.figures = [
+            member, cause, self.endpointReaction(to: worst), zone, self.remarkOnConnections,
+        ]
         if self.setup.managerCount == 1 {
             draft.remarks = ["The copy has only one controller-manager."]
         }

@@ -67,6 +67,18 @@ extension FaultInjector {
     }
 
     func driver(for fault: Fault) throws -> any FaultDriver {
+        guard let proxies = self.apiserverLinks, let link = fault.link,
+            let targets = link.cutOffFromClients
+        else { return try self.basicDriver(for: fault) }
+        let hasOthers = targets.contains { !proxies.names.contains("\($0)") }
+        return APIServerLinkDriver(
+            effect: link.effect,
+            proxies: proxies,
+            members: hasOthers ? try self.basicDriver(for: fault) : nil
+        )
+    }
+
+    private func basicDriver(for fault: Fault) throws -> any FaultDriver {
         if let link = fault.link,
             fault.targets.contains(where: { self.capabilities?.isService($0) == true })
         {
@@ -108,6 +120,7 @@ extension FaultInjector {
         resolver.memberServices = self.cluster?.memberServices ?? [:]
         resolver.mainMembers = self.cluster?.serviceMembers?.map(\.name)
         resolver.components = self.cluster?.nodeComponents ?? [:]
+        resolver.proxiedAPIServers = self.apiserverLinks?.names ?? []
         resolver.services = self.services.map(\.name)
         resolver.instances = self.instances.map(\.name)
         resolver.learners = Set(self.members.filter(\.isLearner).map(\.name))

@@ -20,6 +20,7 @@ package actor FaultInjector {
     /// The instances of a run's programs, and the proxies of those that have any.
     private(set) var instances: [Service] = []
     private(set) var proxies: [String: InstanceLinks] = [:]
+    package private(set) var apiserverLinks: APIServerLinks?
     package nonisolated let fabric: LinkFabric
     nonisolated let units: any UnitControl
     nonisolated let observation: any ClusterObservation
@@ -77,6 +78,8 @@ package actor FaultInjector {
         self.instances.append(instance)
         self.proxies[instance.name] = proxies
     }
+
+    package func add(_ links: APIServerLinks) { self.apiserverLinks = links }
 
     /// Every fault so far, by number.
     package var records: [FaultRecord] {

@@ -13,7 +13,8 @@ import Platform
 /// Each accepted connection has two pumps, one per direction, and each obeys the link its bytes
 /// travel on, whoever dialled. A dialler that cannot be found is refused.
 ///
-/// Not modelled: the handshake of a connection. The kernel accepts on the proxy's behalf, so to
+/// Not modelled, except with `ProxiedSide.dropsHandshakes`: the handshake of a connection.
+/// The kernel accepts on the proxy's behalf, so to
 /// dial over a cut link succeeds and then hangs; the member is dialled only once the way from the
 /// dialler to it is open. Latency applies to bytes, not to the handshake.
 ///
@@ -113,6 +114,11 @@ package final class LinkFabric {
     package func memberStarted(_ name: String, as invocation: UnitInvocation) {
         self.processes.removeAll { $0.name == name }
         self.processes.append((name, invocation))
+        self.memberListens(name)
+    }
+
+    /// Accepts connections to a member.
+    func memberListens(_ name: String) {
         self.down.remove(name)
         self.updateListeners()
     }
@@ -137,6 +143,7 @@ package final class LinkFabric {
             }
             let isWanted = !self.isClosed && (isDisturbed || !self.down.contains(proxy.member))
             do { try proxy.listen(isWanted) } catch { self.listenLater() }
+            proxy.follow(self.condition(of: Link(from: .clients, to: end)))
         }
     }
 

@@ -9,6 +9,8 @@ package struct ProxiedSide: Hashable, Sendable {
     package var listen: LinkAddress
     /// Where the member itself listens.
     package var target: LinkAddress
+    /// Whether a client's attempt to connect over a cut link times out, instead of being accepted.
+    var dropsHandshakes = false
 
     package init(listen: LinkAddress, target: LinkAddress) {
         self.listen = listen

@@ -22,6 +22,7 @@ final class Proxy: SocketUser {
     let target: SocketEnd
     /// What a probe of the member speaks; the proxy itself carries bytes.
     let tls: TLSContext?
+    private let dropsHandshakes: Bool
     private let reservation: TCPSocket
     private var listener: TCPSocket?
     private let accept: (TCPSocket, Proxy) -> Void
@@ -38,6 +39,7 @@ final class Proxy: SocketUser {
         self.member = member
         self.kind = kind
         self.tls = tls
+        self.dropsHandshakes = side.dropsHandshakes
         self.target = try Self.resolve(side.target, for: operation)
         self.accept = accept
         let wanted = try Self.resolve(side.listen, for: operation)
@@ -72,6 +74,11 @@ final class Proxy: SocketUser {
             listener.await(.readable, for: self)
             self.listener = listener
         }
+    }
+
+    /// Adopts the condition of the link from all clients.
+    func follow(_ condition: LinkCondition) {
+        if self.dropsHandshakes { self.listener?.dropHandshakes(condition.blockage != .none) }
     }
 
     func socketIsReady(_ events: SocketEvents) {

@@ -408,6 +408,25 @@ expectations:
   lostAcks: 0
 
 """##,
+"experiments/endpoint.yaml": ##"""
+# yaml-language-server: $schema=../experiment.schema.json
+#
+# An isolated member leaves the apiserver on its node running but useless. The health check of the
+# load balancer decides for how long requests still go there. The controller-manager is on another node.
+#     tern run endpoint --vary endpoint-check=tcp,readyz --vary store=etcd,tern
+apiVersion: tern/v1
+kind: Experiment
+description: The apiservers' load balancer while a member is isolated.
+cluster: stacked
+workload: {kind: api}
+rate: 4
+clients: 21
+clientTimeout: 5s
+duration: 50s
+schedule:
+  - {at: 5s, fault: "isolate n3", for: 35s}
+
+"""##,
 "experiments/everything.yaml": ##"""
 # yaml-language-server: $schema=../experiment.schema.json
 #
@@ -1160,6 +1179,22 @@ members: 3
 store:
   flags:
     snapshot-count: 200
+
+"""##,
+"stacked.yaml": ##"""
+# yaml-language-server: $schema=cluster.schema.json
+#
+# Three nodes behind HAProxy, each with a member and a kube-apiserver, as kubeadm sets them up.
+# scripts/prepare kubernetes and scripts/prepare haproxy get the executables.
+#     tern up stacked
+#     tern exec -- kubectl get namespaces
+apiVersion: tern/v1
+kind: Cluster
+name: stacked
+members: 3
+kubernetes:
+  topology: stacked
+  endpoint: {check: readyz, closeConnections: true}
 
 """##,
 "three.yaml": ##"""

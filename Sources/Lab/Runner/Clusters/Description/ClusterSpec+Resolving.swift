@@ -100,7 +100,7 @@ extension ClusterSpec {
             ? nil : self.dependencies.map { $0.placed(besides: self.file) }
         self.place(&cluster, options)
         self.addConditions(to: &cluster, options)
-        cluster.kubernetes = self.controlPlane(ports: ports.apiserverPorts, options)
+        cluster.kubernetes = self.controlPlane(ports: ports, options)
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
         problems +=

@@ -16,7 +16,7 @@ struct PortPlan {
 
     /// The kinds of port that a block of automatic ports has, in its order.
     private enum Role: Int {
-        case client, peer, realClient, realPeer, apiserver
+        case client, peer, realClient, realPeer, apiserver, realAPIServer
     }
 
     private let spec: ClusterSpec
@@ -41,7 +41,8 @@ struct PortPlan {
 
     /// How many consecutive ports a reservation for this cluster must have.
     static func portsNeeded(_ spec: ClusterSpec) -> Int {
-        min(400, (spec.kubernetes == nil ? 4 : 5) * Self.stride(spec))
+        let roles = spec.kubernetes.map { $0.endpoint == nil ? 5 : 6 } ?? 4
+        return min(400, roles * Self.stride(spec))
     }
 
     /// Whether any member of this machine is left without a port.
@@ -50,7 +51,10 @@ struct PortPlan {
         _ options: ResolutionOptions,
         links: LinkMode
     ) -> Bool {
-        spec.apiserverCount > options.previous?.kubernetes?.ports.count ?? 0
+        let hasNewEndpoint =
+            spec.kubernetes?.endpoint != nil && options.previous?.kubernetes?.endpoint == nil
+        return hasNewEndpoint
+            || spec.apiserverCount > options.previous?.kubernetes?.ports.count ?? 0
             || spec.members.contains { member in
                 guard spec.isLocal(member, options), options.previous?[member.name] == nil else {
                     return false
@@ -66,9 +70,19 @@ struct PortPlan {
     }
 
     var apiserverPorts: [Int] {
-        let known = self.options.previous?.kubernetes?.ports ?? []
-        return (0..<self.spec.apiserverCount).compactMap {
-            known.dropFirst($0).first ?? self.reserved(.apiserver, $0)
+        self.apiserverPorts(.apiserver, known: self.options.previous?.kubernetes?.ports)
+    }
+
+    /// The endpoint gets the port before the first apiserver's.
+    func assignPorts(to endpoint: inout ControlPlaneEndpoint) {
+        let previous = self.options.previous?.kubernetes?.endpoint
+        endpoint.port = previous?.port ?? self.reserved(.apiserver, -1) ?? 0
+        endpoint.listenPorts = self.apiserverPorts(.realAPIServer, known: previous?.listenPorts)
+    }
+
+    private func apiserverPorts(_ role: Role, known: [Int]?) -> [Int] {
+        (0..<self.spec.apiserverCount).compactMap {
+            known?.dropFirst($0).first ?? self.reserved(role, $0)
         }
     }
 

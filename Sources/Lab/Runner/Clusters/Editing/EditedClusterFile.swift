@@ -49,6 +49,8 @@ package struct EditedClusterFile {
             probe.timeout = max(probe.timeout * 2, timeoutMin)
             probe.failureThreshold = max(probe.failureThreshold * 2, thresholdMin)
             self.container?.livenessProbe = probe
+        case .setEndpointCheck(let check):
+            self.document["kubernetes"]["endpoint"]["check"] = .word(check)
         case .addMembers(let total):
             self.addMembers(total: total)
         case .spread(let zones):
@@ -73,6 +75,7 @@ package struct EditedClusterFile {
         resolveFiles(of: &self.document)
         self.document["members"].editItems(resolveFiles)
         resolve(&self.document["kubernetes"]["binaries"])
+        resolve(&self.document["kubernetes"]["endpoint"]["binary"])
         if let data = spec.data { self.document["data"] = .string(data.argument) }
         self.document["dependencies"].editItems { service in
             if service["directory"] == .null { service["directory"] = .string(".") }

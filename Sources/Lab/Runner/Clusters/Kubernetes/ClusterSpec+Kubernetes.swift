@@ -30,6 +30,15 @@ extension ControlPlane {
             write: { $0.managerCount.map(JSONText.integer) }
         )
         keys.add(
+            "endpoint",
+            ControlPlaneEndpoint.keys.shape,
+            "A load balancer through which clients reach the apiservers. Default: none.",
+            check: {
+                $0.endpoint = ControlPlaneEndpoint.keys.read($1, over: ControlPlaneEndpoint(), &$2)
+            },
+            write: { $0.endpoint.map(ControlPlaneEndpoint.keys.document) }
+        )
+        keys.add(
             "binaries",
             .text(ClusterDescription.pathForm),
             "The directory of kube-apiserver and kube-controller-manager, relative to this file. Default: PATH, then tern/kubernetes/bin under $XDG_CACHE_HOME or ~/.cache.",
@@ -68,21 +77,27 @@ extension ClusterSpec {
     }
 
     /// Missing executables are reported only at the start, so that the file can be checked without them.
-    func controlPlane(ports: [Int], _ options: ResolutionOptions) -> ControlPlane? {
+    func controlPlane(ports: PortPlan, _ options: ResolutionOptions) -> ControlPlane? {
         guard var plane = self.kubernetes else { return nil }
         let environment = options.environment
         let cache = environment["XDG_CACHE_HOME"] ?? "\(environment["HOME"] ?? "")/.cache"
-        let candidates: [String?] =
-            [options.previous?.kubernetes?.binaries]
-            + (environment["PATH"] ?? "").split(separator: ":").map { String($0) } + [
-                "\(cache)/tern/kubernetes/bin"
-            ]
-        plane.ports = ports
+        let previous = options.previous?.kubernetes
+        let path = (environment["PATH"] ?? "").split(separator: ":").map { String($0) }
+        let candidates: [String?] = [previous?.binaries] + path + ["\(cache)/tern/kubernetes/bin"]
+        plane.ports = ports.apiserverPorts
         plane.binaries =
             plane.binaries.map { StoreBinary.absolute($0, in: self.directory) }
             ?? candidates.compactMap(\.self).first { Files.isFile("\($0)/kube-apiserver") }.map {
                 StoreBinary.absolute($0)
             }
+        guard var endpoint = plane.endpoint else { return plane }
+        let directories = path + ["/usr/sbin", "\(cache)/tern/haproxy/bin"]
+        let files: [String?] = [previous?.endpoint?.binary] + directories.map { "\($0)/haproxy" }
+        endpoint.binary =
+            endpoint.binary.map { StoreBinary.absolute($0, in: self.directory) }
+            ?? files.compactMap(\.self).first { Files.isFile($0) }.map { StoreBinary.absolute($0) }
+        ports.assignPorts(to: &endpoint)
+        plane.endpoint = endpoint
         return plane
     }
 

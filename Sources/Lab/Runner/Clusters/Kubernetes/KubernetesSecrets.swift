@@ -7,16 +7,23 @@ package import TLS
 /// The certificates and the kubeconfig of a control plane, with a CA of their own as in kubeadm.
 package struct KubernetesSecrets {
     let path: String
-    private let ports: [Int]
+    private let contexts: [(name: String, port: Int)]
+    private let balancer: HAProxy?
 
     package init?(_ cluster: ResolvedCluster) {
         guard let plane = cluster.kubernetes else { return nil }
         self.path = "\(ClusterSecrets(cluster).path)/kubernetes"
-        self.ports = plane.ports
+        self.balancer = HAProxy(cluster)
+        let endpoints =
+            plane.endpoint.map { [(name: ControlPlaneEndpoint.name, port: $0.port)] } ?? []
+        self.contexts =
+            endpoints + zip(cluster.apiserverNames, plane.ports).map { (name: $0, port: $1) }
     }
 
-    /// It has a context for each apiserver, and selects the first.
+    /// It has a context for the endpoint and for each apiserver, and selects the first.
     package var kubeconfig: String { "\(self.path)/kubeconfig" }
+
+    var balancerConfiguration: String { "\(self.path)/haproxy.cfg" }
 
     /// The TLS settings of the administrator.
     package var client: TLSSettings {
@@ -29,7 +36,7 @@ package struct KubernetesSecrets {
         .init(certificate: "\(self.path)/\(name).crt", key: "\(self.path)/\(name).key")
     }
 
-    /// Makes the files that are missing, and writes the kubeconfig.
+    /// Makes the files that are missing, and writes the kubeconfig and HAProxy's configuration.
     func prepare() throws {
         try Files.makeDirectories(self.path)
         let wanted: [(String, Issuance.Usage?)] = [
@@ -47,18 +54,21 @@ package struct KubernetesSecrets {
             try Files.writeAtomically(made.key, to: self.pair(name).key, mode: 0o600)
             try Files.writeAtomically(made.certificate, to: self.pair(name).certificate)
         }
+        if let balancer = self.balancer {
+            try Files.writeAtomically(balancer.configuration.utf8, to: self.balancerConfiguration)
+        }
         var lines = [
-            "apiVersion: v1", "kind: Config", "current-context: api1",
+            "apiVersion: v1", "kind: Config", "current-context: \(self.contexts[0].name)",
             "users: [{name: admin, user: {client-certificate: admin.crt, client-key: admin.key}}]",
             "clusters:",
         ]
-        lines += self.ports.enumerated().map {
-            "- {name: api\($0 + 1), cluster: {server: 'https://127.0.0.1:\($1)', certificate-authority: ca.crt}}"
+        lines += self.contexts.map {
+            "- {name: \($0.name), cluster: {server: 'https://127.0.0.1:\($0.port)', certificate-authority: ca.crt}}"
         }
         lines +=
             ["contexts:"]
-            + self.ports.indices.map {
-                "- {name: api\($0 + 1), context: {cluster: api\($0 + 1), user: admin}}"
+            + self.contexts.map {
+                "- {name: \($0.name), context: {cluster: \($0.name), user: admin}}"
             }
         try Files.writeAtomically(
             (lines.joined(separator: "\n") + "\n").utf8,

@@ -4,7 +4,7 @@ import Platform
 import TLS
 
 extension ResolvedCluster {
-    /// The apiservers, and then the controller-managers.
+    /// The apiservers, the controller-managers, and then the endpoint.
     package var components: [Service] {
         guard let plane = self.kubernetes, let secrets = KubernetesSecrets(self) else { return [] }
         func component(
@@ -21,7 +21,8 @@ extension ResolvedCluster {
             )
             return service
         }
-        let apiservers = zip(self.apiserverNames, plane.ports).enumerated().map { index, server in
+        let listenPorts = plane.endpoint?.listenPorts ?? plane.ports
+        let apiservers = zip(self.apiserverNames, listenPorts).enumerated().map { index, server in
             let members = plane.topology == .stacked ? [self.original.members[index]] : self.voters
             var service = component(
                 server.0,
@@ -52,7 +53,12 @@ extension ResolvedCluster {
                 isStandby ? "to acquire leader lease" : manager.announcement ?? "Caches are synced"
             return manager
         }
-        return apiservers + managers
+        guard let balancer = HAProxy(self) else { return apiservers + managers }
+        var endpoint = component(ControlPlaneEndpoint.name, "haproxy", [], [])
+        endpoint.command = [balancer.path, "-db", "-f", secrets.balancerConfiguration]
+        endpoint.announcement = HAProxy.stateMark
+        endpoint.readiness.port = balancer.port
+        return apiservers + managers + [endpoint]
     }
 
     private func apiserverFlags(
@@ -81,6 +87,9 @@ extension ResolvedCluster {
     }
 
     package func checkComponentsAreInstalled() throws(ClustersError) {
+        if let obstacle = HAProxy(self)?.obstacle {
+            throw ClustersError("starting cluster \(self.name)", "\(obstacle); \(HAProxy.remedy)")
+        }
         guard let missing = self.components.first(where: { Executables.find($0.command[0]) == nil })
         else { return }
         throw ClustersError(

@@ -26,6 +26,8 @@ package struct Experiment: Sendable, Hashable {
     package var clientTimeout: Int64?
     /// Whether the canary's requests go beside the workload's.
     package var hasCanary = true
+    /// The health check of the control plane's endpoint, which overrides the cluster file.
+    package var endpointCheck: ControlPlaneEndpoint.Check?
     /// Whether the lab also checks the guarantees that operators rely on, which changes no verdict.
     package var isAudited = false
     /// Whether each step waits until the cluster has recovered from the one before it.

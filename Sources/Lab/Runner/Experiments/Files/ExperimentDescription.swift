@@ -95,6 +95,13 @@ package enum ExperimentDescription {
             write: { JSONText.settings($0.flags.map { ($0.name, $0.values[0]) }) }
         )
         keys.add(
+            "endpointCheck",
+            .choice(ControlPlaneEndpoint.Check.allCases.map(\.rawValue)),
+            "The health check of the apiservers, which overrides kubernetes.endpoint.check of the cluster file.",
+            read: { $0.endpointCheck = $1.word() },
+            write: { $0.endpointCheck.map(JSONText.word) }
+        )
+        keys.add(
             "settings",
             SystemDescription.settings,
             "Settings of a system's client, which override system.settings of the cluster file.",

@@ -1,5 +1,6 @@
 import Faults
 import ClusterModel
+import Clusters
 import Workloads
 
 extension ControlPlane {
@@ -22,6 +23,20 @@ extension ResolvedCluster {
     var takeoverTime: Int64 {
         self.kubernetes?.lease.map { $0.duration + 5 * $0.retryPeriod } ?? 0
     }
+
+    /// The time in which the endpoint is sure to react to a failed apiserver, in nanoseconds.
+    var rebalancingTime: Int64 {
+        self.kubernetes?.endpoint.map { $0.removalTimeMax + 5_000_000_000 } ?? 0
+    }
+}
+
+extension ControlPlaneEndpoint.Check {
+    package init(parsing text: String) throws {
+        guard let check = Self(rawValue: text) else {
+            throw UnfitExperiment(description: "a check is tcp, livez, healthz or readyz")
+        }
+        self = check
+    }
 }
 
 extension Experiment {
@@ -38,6 +53,17 @@ extension Experiment {
         // There are enough clients for requests to keep coming while others time out.
         (self.rate, self.clients) = (min(self.rate, 16), 84)
         return 5_000_000_000
+    }
+
+    func applyEndpointCheck(to cluster: inout ClusterSpec) throws(UnfitExperiment) {
+        guard let check = self.endpointCheck else { return }
+        guard cluster.kubernetes?.endpoint != nil else {
+            throw UnfitExperiment(
+                description:
+                    "the check \(check.rawValue) needs an endpoint: add \"kubernetes: {endpoint: {}}\" to \(self.clusterFile)"
+            )
+        }
+        cluster.kubernetes?.endpoint?.check = check
     }
 
     func checkAPIWorkload(on cluster: ResolvedCluster) throws {

@@ -128,8 +128,10 @@ struct AssessmentSteps {
 
     private mutating func addZoneFailures() throws {
         // A lost zone is silent. Where the lab cannot cut all its links, a pause has the same effect.
+        let canCutNodes =
+            self.cluster.nodeComponents.isEmpty || !self.cluster.proxiedAPIServers.isEmpty
         let canCutZone =
-            self.cluster.zoneNames.count > 1 && self.cluster.nodeComponents.isEmpty
+            self.cluster.zoneNames.count > 1 && canCutNodes
             && self.capabilities.obstacle(to: .blackhole(.any)) == nil
         let silence = canCutZone ? "blackhole" : "pause"
         for zone in self.cluster.zoneNames {
@@ -139,6 +141,11 @@ struct AssessmentSteps {
         for member in self.cluster.members
         where self.cluster.zoneNames.isEmpty && self.cluster.nodeComponents[member.name] != nil {
             try self.add("kill @node:\(member.name)", .member, "The node of \(member.name) crashes")
+        }
+        if self.cluster.zoneNames.isEmpty, !self.cluster.nodeComponents.isEmpty, canCutNodes,
+            self.hasLeader
+        {
+            try self.add("blackhole @node:leader", .member, "The leader's node loses its network")
         }
     }
 

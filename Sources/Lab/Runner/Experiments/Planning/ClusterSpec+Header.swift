@@ -95,7 +95,7 @@ extension ResolvedCluster {
             .skipsSyncs: self.skipsSyncs ? "yes" : nil,
             .memoryLimit: self.enforcedContainer?.memoryLimit.map { "\($0)" },
             .startLimit: self.enforcedContainer?.startLimit.map { "\($0.nanoseconds)" },
-        ]) + self.realClusterFields
+        ]) + self.realClusterFields + (self.kubernetes?.endpointFields ?? [])
     }
 
     private var realClusterFields: [LabEvent.Field] {

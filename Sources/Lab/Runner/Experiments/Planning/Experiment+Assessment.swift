@@ -61,7 +61,7 @@ extension Experiment {
                 if sync >= election { length = max(length, failover) }
                 pause = max(share, 3 * min(sync, election))
             } else if [.member, .zone].contains(step.record.topic) {
-                length = max(failure, cluster.takeoverTime, failover)
+                length = max(failure, cluster.takeoverTime, cluster.rebalancingTime, failover)
             }
             defer { time += step.fault.isInstant ? pause : length + pause }
             return ScheduledFault(

@@ -17,6 +17,7 @@ extension RunPlan {
         advised.cluster = Self.shortened(self.directory.advised)
         // The file has these flags, or the advised values instead.
         advised.flags = []
+        advised.endpointCheck = nil
         return HeaderKey.fields([
             .assessCommand: ShellWord.line(["tern"] + same.arguments(seed: nil)),
             .advisedCommand: ShellWord.line(["tern"] + advised.arguments(seed: nil)),
@@ -28,6 +29,7 @@ extension RunPlan {
         guard !edits.isEmpty, let text = self.assessedText else { return }
         var file = try EditedClusterFile(parsing: text, file: self.experiment.clusterFile)
         for flag in self.experiment.flags { file.apply(.setFlag(flag.chosen(seed: self.seed))) }
+        if let check = self.experiment.endpointCheck { file.apply(.setEndpointCheck(check)) }
         for edit in edits { file.apply(edit) }
         let heading = "# The assessed cluster, with the advised changes.\n"
         try Files.writeAtomically(

@@ -40,6 +40,8 @@ package struct RunPlan: Sendable {
         package var flags: [ServerFlag] = []
         /// The settings of a system's client that override the files.
         package var settings: [ClientSetting] = []
+        /// The health check of the control plane's endpoint that overrides the files.
+        package var endpointCheck: ControlPlaneEndpoint.Check?
         /// The initial data and the timeout in nanoseconds that override the files.
         package var data: InitialData?
         package var clientTimeout: Int64?
@@ -174,6 +176,7 @@ extension RunPlan.Options {
         )
         experiment.override(flags: self.flags, settings: self.settings)
         if self.dropsPercentiles || self.dropsFaults { experiment.expectations.percentiles = [] }
+        experiment.endpointCheck = self.endpointCheck ?? experiment.endpointCheck
         experiment.data = self.data ?? experiment.data
         experiment.clientTimeout = self.clientTimeout ?? experiment.clientTimeout
         if let target = self.upgradeTarget {
@@ -236,7 +239,8 @@ extension RunPlan.Options {
             self.store
             ?? (self.cluster != nil && written.store.kind.has(.userProgram)
                 ? nil : experiment.store)
-        let spec = experiment.store.map { written.running($0) } ?? written
+        var spec = experiment.store.map { written.running($0) } ?? written
+        try experiment.applyEndpointCheck(to: &spec)
         if experiment.disturbance == .assessment, let promises = spec.system?.resolvedPromises {
             try experiment.fitAssessment(to: promises, keepsDuration: self.duration != nil)
         }
@@ -284,6 +288,7 @@ extension RunPlan.Options {
         if self.skipsUnsupported { words.append("--skip-unsupported") }
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
         for setting in self.settings { words += ["--setting", "\(setting)"] }
+        if let check = self.endpointCheck { words += ["--endpoint-check", check.rawValue] }
         if let instances = self.instances { words += ["--instances", "\(instances)"] }
         if let ready = self.ready { words += ["--ready", ready] }
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }

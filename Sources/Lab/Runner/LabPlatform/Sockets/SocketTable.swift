@@ -29,6 +29,10 @@ package enum SocketTable {
         }
     }
 
+    package static func hasListener(onPort port: Int) throws(PlatformError) -> Bool {
+        try !self.listeners(onPort: port).isEmpty
+    }
+
     /// Throws when this kernel answers no questions about TCP sockets.
     package static func checkAnswers() throws(PlatformError) {
         _ = try self.listeners(onPort: 1)

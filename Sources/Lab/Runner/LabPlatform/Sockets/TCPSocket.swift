@@ -63,6 +63,13 @@ package final class TCPSocket {
         return made
     }
 
+    /// Makes an IPv4 listener drop handshakes without an answer, or take them again.
+    ///
+    /// It demands a TTL that no ordinary packet has, which needs no privilege.
+    package func dropHandshakes(_ drops: Bool) {
+        self.set(Int32(IPPROTO_IP), IP_MINTTL, drops ? 255 : 0)
+    }
+
     /// Closes a socket that came to nothing, and says why it did.
     private func abandoned(_ operation: String, _ end: SocketEnd) -> PlatformError {
         let error = PlatformError(operation, "\(end)")

@@ -69,7 +69,7 @@ extension ProcessLauncher {
         return try ServiceOutput(log: managed.log, awaiting: readiness.output) { line in
             if let text = announcement, line.contains(text) {
                 return self.broadcast.send(
-                    MemberEvent(.status, member: name, pid: nil, detail: text)
+                    MemberEvent(.status, member: name, pid: nil, detail: line)
                 )
             }
             guard forwardsLines, self.admit(line) else { return }

@@ -35,11 +35,42 @@ extension TimelineDrawing {
                 )
             }
             self.canvas.y += 18
+            self.removals(of: component.name)
         }
         self.canvas.y += 8
+        let server = self.report.judgement.course.setup.isBalanced ? "the endpoint" : "an apiserver"
         self.notes.append(
-            "An orange tick in the lane of an apiserver is a request that failed or has an unknown outcome."
+            "An orange tick in the lane of \(server) is a request that failed or has an unknown outcome."
         )
+    }
+
+    /// The times in which the endpoint did not use an apiserver, in a lane below the apiserver's own.
+    private mutating func removals(of apiserver: String) {
+        let removals = self.report.assessment.endpoint?.removals ?? []
+        let times = removals.filter { $0.apiserver == apiserver }.map { removal in
+            let start = removal.start ?? 0
+            return start..<max(start, removal.end ?? self.report.duration)
+        }.filter { self.shows($0.upperBound) }
+        guard !times.isEmpty else { return }
+        let top = self.canvas.y
+        for time in times.prefix(Self.spanLimit) {
+            let span = self.span(time)
+            self.canvas.box(
+                span,
+                y: top - 1,
+                height: 13,
+                style: "none",
+                title: "taken out by the endpoint"
+            )
+            self.canvas.text(
+                "taken out",
+                over: span,
+                y: top + 9.5,
+                style: "dark",
+                placement: .inside
+            )
+        }
+        self.canvas.y += 16
     }
 
     private mutating func unanswered(by apiserver: String) {

@@ -8,10 +8,9 @@ import Verdicts
 struct EventTable {
     /// The most events above the timeline.
     private static let rowsMax = 50
-    private static let caption =
+    private static let timesCaption =
         "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
         + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
-        + " Failed requests are those of an application that has all endpoints."
 
     private let report: RunReport
     /// These are read once, because a long run has thousands of rows.
@@ -27,6 +26,13 @@ struct EventTable {
         }
         self.panics = history.events(of: MemberCrash.self).filter(\.event.isPanic)
         self.operations = history.operationsAsSent
+    }
+
+    private var caption: String {
+        let source =
+            self.report.judgement.course.setup.isBalanced
+            ? "through the endpoint" : "of an application that has all endpoints"
+        return "\(Self.timesCaption) Failed requests are those \(source)."
     }
 
     var section: Section? {
@@ -45,7 +51,7 @@ struct EventTable {
             ]
         }
         let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
-        let caption = [self.report.timesNote, hasTerms ? Self.caption : nil].compactMap(\.self)
+        let caption = [self.report.timesNote, hasTerms ? self.caption : nil].compactMap(\.self)
             .joined(
                 separator: " "
             )

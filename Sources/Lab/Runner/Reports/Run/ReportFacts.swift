@@ -35,14 +35,18 @@ enum ReportFacts {
                 note: isRestore ? "in a restore" : outage.dropFirst().joined()
             )
         )
-        facts.append(
-            Fact(
-                name: "failed requests",
-                value: course.failedRequests.application.text,
-                note: report.history.subjectRules.knowsClientRetries
-                    ? "of an application with all endpoints" : ""
+        if let figure = EndpointWords(report: report)?.figure {
+            facts.insert(figure, at: 0)
+        } else {
+            facts.append(
+                Fact(
+                    name: "failed requests",
+                    value: course.failedRequests.application.text,
+                    note: report.history.subjectRules.knowsClientRetries
+                        ? "of an application with all endpoints" : ""
+                )
             )
-        )
+        }
         guard report.counts.ok > 0 else { return facts }
         let latency = report.latency
         return facts + [
@@ -100,7 +104,7 @@ enum ReportFacts {
             "\($0.zones.joined(separator: "–")) \(SpanText.rounded($0.measured))"
         }
         let hasTimeout = report.history[.clientTimeout] != nil
-        return [
+        let facts: [Fact?] = [
             Fact(name: "store", value: StoreName.text(details.store)),
             Fact(
                 name: "cluster",
@@ -123,12 +127,14 @@ enum ReportFacts {
                 note: size.dropFirst().map { "grew to \($0)" }.joined()
             ),
             Fact(name: "Kubernetes", value: details.kubernetes),
+            EndpointWords(report: report)?.setting,
             Fact(name: "workload", value: details.workload),
             Fact(
                 name: "client timeout",
                 value: hasTimeout ? SpanText.print(setup.clientTimeout) : ""
             ),
-        ].filter { !$0.value.isEmpty }
+        ]
+        return facts.compactMap(\.self).filter { !$0.value.isEmpty }
     }
 
     /// The remaining facts of the run.

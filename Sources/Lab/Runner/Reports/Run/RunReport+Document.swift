@@ -11,7 +11,10 @@ extension RunReport {
 
     /// Charts take most of the time, and only the page shows them.
     func document(hasCharts: Bool) -> Document {
-        var sections = [self.findingsSection, EventTable(report: self).section]
+        var sections = [
+            EndpointWords(report: self)?.section, self.findingsSection,
+            EventTable(report: self).section,
+        ]
         sections += [
             hasCharts ? self.timelineSection() : nil, self.violationSection(), self.doubtsSection,
         ]
@@ -68,8 +71,8 @@ extension RunReport {
     package func terminalSections(isBrief: Bool) -> [Section] {
         // Failed requests are the subject of a run on Kubernetes.
         let omitsFailures = isBrief && !self.judgement.course.isLoadOnAPI
-        return
-            ([OutageWords(report: self).briefSection] + self.figureSections + [self.findingsSection])
+        let first = [EndpointWords(report: self)?.section, OutageWords(report: self).briefSection]
+        return (first + self.figureSections + [self.findingsSection])
             .compactMap(\.self).filter { !omitsFailures || $0.id != self.failures?.id }
     }
 

@@ -69,7 +69,8 @@ extension RunReport {
 
     var failures: Section? {
         let whole = self.judgement.course.failedRequests
-        let members = whole.members.keys.filter { !$0.isEmpty }.sorted()
+        let isBalanced = self.judgement.course.setup.isBalanced
+        let members = isBalanced ? [] : whole.members.keys.filter { !$0.isEmpty }.sorted()
         let isAPI = self.judgement.course.isLoadOnAPI
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
@@ -81,11 +82,15 @@ extension RunReport {
                 periods.append(("… after its first 5 s", late))
             }
         }
+        let routing =
+            isBalanced
+            ? "Each of the lab's clients opens a new connection to the endpoint for each operation"
+            : "An application with all endpoints skips those whose connection is down. Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member")"
         return Section(
             "failed-requests",
             "Failed requests",
             lead:
-                "The share of requests that failed or timed out. An application with all endpoints skips those whose connection is down. Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member"), and a request that times out also stands for those that it could not send meanwhile.",
+                "The share of requests that failed or timed out. \(routing), and a request that times out also stands for those that it could not send meanwhile.",
             .table(
                 Table(
                     ["Failed requests", "Application", "Clients"],

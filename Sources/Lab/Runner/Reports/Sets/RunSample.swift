@@ -107,6 +107,8 @@ package struct RunSample: Sendable, Codable {
     package var silentWatchers: Int?
     /// Whether the controller-manager lost its lease; nil if it never had one.
     var hasLostLease: Bool?
+    /// Whether the control plane's endpoint took an apiserver out; nil without an endpoint.
+    var hasRemovedAPIServer: Bool?
     /// The cluster's settings other than its store and flags, as text by name.
     package var configuration: [String: String]?
 
@@ -158,7 +160,7 @@ package struct RunSample: Sendable, Codable {
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
         self.faults = file.faults.filter { $0.outcome == "effective" && $0.wasSeen }
-            .map(\.sample)
+            .map { $0.sample(isBalanced: file.endpoint?.failedRequests != nil) }
         if let restores = file.restores, !restores.isEmpty {
             self.rolledBackWrites = restores.reduce(0) { $0 + Int($1.lostWrites) }
             self.silentWatchers = restores.reduce(0) { $0 + $1.silentWatchers.count }
@@ -174,6 +176,9 @@ package struct RunSample: Sendable, Codable {
         self.needlessElections =
             file.availability == nil ? file.needlessElections : nil
         self.configuration = file.run.configuration
+        self.configuration?["endpoint-check"] = file.endpoint?.check
+        self.configuration?["endpoint"] = file.endpoint?.rules
+        self.hasRemovedAPIServer = file.endpoint.map { !$0.removals.isEmpty }
         self.samples = file.writeOutages.map {
             TimeSamples(
                 elections: (file.elections ?? []).compactMap(\.wait)
@@ -240,6 +245,15 @@ private struct VerdictFile: Decodable {
     struct Resolution: Decodable {
         var elections: Int64?
         var writeOutages: Int64?
+    }
+
+    struct Endpoint: Decodable {
+        struct Removal: Decodable {}
+
+        var check: String
+        var rules: String
+        var failedRequests: RequestCount?
+        var removals: [Removal]
     }
 
     struct Component: Decodable {
@@ -312,7 +326,7 @@ private struct VerdictFile: Decodable {
 
     struct Fault: Decodable {
         var id: Int?
-        var failedRequestsAfter5s: RequestCount?
+        var failedRequestsAfter5s: Failures?
         var fault: String
         var outcome: String
         var effective: Span
@@ -332,12 +346,13 @@ private struct VerdictFile: Decodable {
             return self.tookEffect ?? !isMissedDelay
         }
 
-        var sample: FaultSample {
+        func sample(isBalanced: Bool) -> FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
             sample.harnessDelays = self.harnessDelays
             sample.failedRequests = self.failedRequests?.clients
             sample.applicationRequests = self.failedRequests?.application
-            sample.failedRequestsAfter5s = self.failedRequestsAfter5s
+            let late = self.failedRequestsAfter5s
+            sample.failedRequestsAfter5s = isBalanced ? late?.application : late?.clients
             let leadership = self.leadership
             sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
             sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader
@@ -382,6 +397,7 @@ private struct VerdictFile: Decodable {
     var availability: Availability?
     var failedRequests: Failures?
     var components: [Component]?
+    var endpoint: Endpoint?
 
     /// The elections without a fault, and all but one of each fault; a rolling operation may need several.
     var needlessElections: Int? {

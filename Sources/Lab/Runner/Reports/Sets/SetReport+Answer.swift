@@ -137,6 +137,12 @@ extension SetReport {
                 return late.requests > 0
                     ? "\(late.text) of requests failed after the first 5 s of \(row.fault)" : nil
             }
+            let removals = runs.compactMap(\.hasRemovedAPIServer)
+            if !removals.isEmpty {
+                parts.append(
+                    "the endpoint took an apiserver out in \(removals.count { $0 }) of \(Figures.quantity(removals.count, "run"))"
+                )
+            }
             let losses = runs.compactMap(\.hasLostLease)
             if !losses.isEmpty {
                 parts.append(

@@ -128,6 +128,7 @@ package struct SetRunner: Sendable {
         var taken = Set(options.flags.map { "flags.\($0.name)" })
         taken.formUnion(options.settings.map { "settings.\($0.name)" })
         if options.store != nil { taken.insert("store") }
+        if options.endpointCheck != nil { taken.insert("endpoint-check") }
         if options.cluster != nil { taken.insert("cluster") }
         return try variations.reduce([Variant(options: options)]) { variants, variation in
             guard taken.insert(variation.key).inserted else {

@@ -33,6 +33,7 @@ package struct Variation: Sendable, CustomStringConvertible {
     func apply(_ value: String, to options: inout RunPlan.Options) throws {
         switch self.key {
         case "cluster": options.cluster = value
+        case "endpoint-check": options.endpointCheck = try .init(parsing: value)
         case "store":
             options.store = StoreChoice(parsing: value)
             if options.store == nil {
@@ -44,7 +45,8 @@ package struct Variation: Sendable, CustomStringConvertible {
             options.settings.append(try ClientSetting(parsing: self.label(value)))
         default:
             throw UnfitExperiment(
-                description: "the key must be store, cluster, flags.NAME or settings.NAME"
+                description:
+                    "the key must be store, cluster, endpoint-check, flags.NAME or settings.NAME"
             )
         }
     }

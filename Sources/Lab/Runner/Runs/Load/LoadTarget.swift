@@ -10,6 +10,8 @@ package protocol LoadTarget: Sendable {
     var version: Int { get }
     /// The current ways into the cluster.
     var routes: [LoadRoute] { get }
+    /// The ways past a load balancer, to the servers that must each recover and serve the final reads.
+    var directRoutes: [LoadRoute] { get }
 
     /// The members, if the routes lead to servers in front of them.
     var backends: (any LoadTarget)? { get }
@@ -27,6 +29,8 @@ package protocol LoadTarget: Sendable {
         _ session: RunSession,
         hasFailed: (String) async -> Bool
     ) async throws -> String?
+    /// Waits until a load balancer uses all its servers; returns the obstacle if the time is over.
+    func awaitBalancer(_ session: RunSession) async -> String?
     /// Runs the load, and stops it before it harms the cluster's owner.
     func guarding(_ session: RunSession, _ load: () async throws -> Void) async throws
     /// Removes the run's data from a cluster that outlives the run, after `heal`.
@@ -66,6 +70,7 @@ protocol ValueClient: Sendable {
 }
 
 extension LoadTarget {
+    package var directRoutes: [LoadRoute] { [] }
     package var backends: (any LoadTarget)? { nil }
     package var servesOnEveryRoute: Bool { true }
     package var canaryOpenMax: Int { Canary.openMax }
@@ -82,7 +87,7 @@ extension LoadTarget {
         let finale = RunFinale(target: self, session: session)
         defer { Task { await finale.shutdown() } }
         let silent = try await finale.awaitRecovery(hasFailed: hasFailed)
-        guard !silent.isEmpty else { return nil }
+        guard !silent.isEmpty else { return await self.awaitBalancer(session) }
         var failed: [String] = []
         for member in silent {
             guard await hasFailed(member) else { continue }
@@ -94,6 +99,8 @@ extension LoadTarget {
         return
             "no linearizable read succeeded through \(silent.joined(separator: ", ")) within \(finale.recoveryMax / 1_000_000_000) s after all faults were healed"
     }
+
+    package func awaitBalancer(_ session: RunSession) async -> String? { nil }
 
     package func guarding(_ session: RunSession, _ load: () async throws -> Void) async throws {
         try await load()

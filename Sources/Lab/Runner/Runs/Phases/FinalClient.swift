@@ -15,7 +15,7 @@ final class FinalClient: Sendable {
     /// A client for each route of the target, except for members on lost hosts.
     static func all(of target: any LoadTarget, session: RunSession) -> [FinalClient] {
         let lost = session.board.snapshot.lostMembers
-        let routes = target.routes.filter { !lost.contains($0.name) }
+        let routes = (target.directRoutes + target.routes).filter { !lost.contains($0.name) }
         return routes.enumerated().map {
             FinalClient($1, number: $0, of: routes.count, recorder: session.recorder)
         }

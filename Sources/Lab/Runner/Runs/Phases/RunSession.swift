@@ -39,6 +39,7 @@ package struct RunSession: Sendable {
         var hasPrivateData = false
         var extraTime = Duration.zero
         var apiservers: [String] = []
+        var hasEndpoint = false
         var ownsCluster = false
     }
 
@@ -85,6 +86,7 @@ package struct RunSession: Sendable {
         try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
         let clock = RunClock()
         let apiservers = experiment.workload.kind.needsAPIServers ? facts.apiservers : []
+        let balancers = facts.hasEndpoint && !apiservers.isEmpty ? [ControlPlaneEndpoint.name] : []
         let header = HeaderKey.fields([
             .run: directory.id, .experiment: experiment.name, .seed: "\(facts.seed)",
             .cluster: facts.cluster, .store: facts.store, .security: facts.security,
@@ -106,7 +108,7 @@ package struct RunSession: Sendable {
             path: directory.history,
             clock: clock,
             header: header + [experiment.held.field] + facts.settings,
-            members: script.members + apiservers,
+            members: script.members + apiservers + balancers,
             workload: experiment.model.workload(
                 experiment.workload,
                 clients: experiment.clients,
@@ -292,7 +294,8 @@ extension RunSession.Facts {
             dependencies: cluster.dependencyNames,
             hasPrivateData: cluster.hasPrivateData,
             extraTime: cluster.extraTime,
-            apiservers: cluster.apiserverNames
+            apiservers: cluster.apiserverNames,
+            hasEndpoint: cluster.kubernetes?.endpoint != nil
         )
     }
 }

@@ -27,17 +27,25 @@ extension Supervisor {
             try await self.services.install(service, unit: renderer.service(forComponent: service))
         }
         for name in cluster.apiserverNames { try await self.services.start(name) }
+        if let links = try await APIServerLinks(cluster) {
+            await self.faults.add(links)
+            Task { await links.followListeners() }
+            // HAProxy then begins with every apiserver in use.
+            self.start(ControlPlaneEndpoint.name, after: cluster.apiserverNames)
+        }
         for (manager, apiserver) in zip(cluster.kubernetes?.managers ?? [], cluster.apiserverNames)
         {
             // A controller-manager exits unless its apiserver is healthy within ten seconds.
-            Task {
-                try? await self.services.wait(
-                    for: apiserver,
-                    toBe: [.running],
-                    within: .seconds(180)
-                )
-                try? await self.services.start(manager)
+            self.start(manager, after: [apiserver])
+        }
+    }
+
+    private func start(_ component: String, after apiservers: [String]) {
+        Task {
+            for name in apiservers {
+                try? await self.services.wait(for: name, toBe: [.running], within: .seconds(180))
             }
+            try? await self.services.start(component)
         }
     }
 

@@ -254,7 +254,10 @@ extension Supervisor {
         case .launch(let instances, let environment, let hasProxies):
             try await self.launch(instances, environment: environment, hasProxies: hasProxies)
         case .delays:
-            return .delays(await self.roster.fabric.delays.delays + self.observer.delays)
+            let apiDelays = await self.faults.apiserverLinks?.delays ?? []
+            return .delays(
+                await self.roster.fabric.delays.delays + self.observer.delays + apiDelays
+            )
         case .mappedFiles:
             var files: [String] = []
             for member in await self.roster.cluster.members {

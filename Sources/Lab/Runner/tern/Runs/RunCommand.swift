@@ -82,6 +82,15 @@ struct RunCommand: AsyncParsableCommand {
     )
     var settings: [ClientSetting] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "Health check of the Kubernetes endpoint: tcp, livez, healthz or readyz. Overrides both files.",
+            valueName: "check"
+        ),
+        transform: { try ControlPlaneEndpoint.Check(parsing: $0) }
+    )
+    var endpointCheck: ControlPlaneEndpoint.Check?
+
     @OptionGroup var initial: DataOption
 
     @Option(
@@ -136,6 +145,7 @@ struct RunCommand: AsyncParsableCommand {
             "--store": self.store != nil, "--keep": self.keep, "--repeat": self.set.rounds != nil,
             "--vary": !self.set.vary.isEmpty, "--until-violation": self.set.untilViolation,
             "--board": self.board, "--dry-run": self.dryRun, "--upgrade-to": self.upgradeTo != nil,
+            "--endpoint-check": self.endpointCheck != nil,
         ]
         if self.board, self.set.isSet {
             throw ValidationError(
@@ -171,6 +181,7 @@ struct RunCommand: AsyncParsableCommand {
         options.launcher = self.launcher.launcher
         options.flags = self.flags
         options.settings = self.settings
+        options.endpointCheck = self.endpointCheck
         options.data = self.initial.data
         options.clientTimeout = self.clientTimeout
         options.upgradeTarget = self.upgradeTo

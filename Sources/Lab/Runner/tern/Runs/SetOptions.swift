@@ -16,7 +16,7 @@ struct SetOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Values to compare, for the key store, cluster, flags.NAME or settings.NAME. Repeatable.",
+            "Values to compare, for the key store, cluster, endpoint-check, flags.NAME or settings.NAME. Repeatable.",
             valueName: "key=a,b"
         ),
         transform: { try Variation(parsing: $0) }

@@ -19,7 +19,11 @@ struct APIClient: Sendable {
     let tls: TLSContext
     let timeout: Duration
     let revisions: APIRevisions
-    let connections = IdleConnections(on: MultiThreadedEventLoopGroup.singleton.next())
+    /// Whether each operation has a connection of its own, as each call of kubectl has.
+    ///
+    /// Behind a load balancer, reused connections would gather on the healthy apiservers and hide the others.
+    var reconnects = false
+    var connections = IdleConnections(on: MultiThreadedEventLoopGroup.singleton.next())
     /// The end of the current operation, which may take several requests.
     var deadline: ContinuousClock.Instant?
 
@@ -28,6 +32,9 @@ struct APIClient: Sendable {
     func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
         var client = self
         client.deadline = .now + self.timeout
+        let own = self.reconnects ? IdleConnections(on: self.connections.loop) : nil
+        defer { own?.loop.execute { own?.close() } }
+        client.connections = own ?? self.connections
         return try await client.translate(request)
     }
 

@@ -6,13 +6,16 @@ import Clusters
 import LabPlatform
 import Supervision
 import TLS
+import Verdicts
 
-/// The apiservers of a run's cluster, as the target of its load.
+/// The apiservers of a run's cluster or their endpoint, as the target of its load.
 struct APITarget: LoadTarget {
     let version = 0
     let routes: [LoadRoute]
+    let directRoutes: [LoadRoute]
     let backends: (any LoadTarget)?
     private let clients: [APIClient]
+    private let endpoint: ControlPlaneEndpoint?
 
     /// Creates the workload's namespace.
     init(_ supervision: RunSupervision) async throws {
@@ -20,16 +23,21 @@ struct APITarget: LoadTarget {
         let (roster, session) = (supervision.roster, supervision.session)
         let cluster = roster.access.cluster
         let tls = try TLSContext(KubernetesSecrets(cluster)?.client ?? TLSSettings())
-        let clients = (cluster.kubernetes?.ports ?? []).map {
-            APIClient(
+        let endpoint = cluster.kubernetes?.endpoint
+        let ports = (cluster.kubernetes?.ports ?? []) + (endpoint.map { [$0.port] } ?? [])
+        let clients = ports.map {
+            var client = APIClient(
                 namespace: namespace,
                 url: MemberURL(.https, "127.0.0.1", $0),
                 tls: tls,
                 timeout: session.experiment.timeout,
                 revisions: supervision.events.apiRevisions
             )
+            client.reconnects = $0 == endpoint?.port
+            return client
         }
         self.clients = clients
+        self.endpoint = endpoint
         self.backends = roster
         var problem: String?
         await pollUntil(within: .seconds(30), every: .milliseconds(200)) {
@@ -49,9 +57,10 @@ struct APITarget: LoadTarget {
             throw ControlError("cannot create the namespace \(namespace): \(problem)")
         }
         let member = roster.routes[0]
-        self.routes = clients.enumerated().map { index, client in
+        let names = cluster.apiserverNames + [ControlPlaneEndpoint.name]
+        let routes = clients.enumerated().map { index, client in
             LoadRoute(
-                name: cluster.apiserverNames[index],
+                name: names[index],
                 index: Int16(roster.names.count + index),
                 address: "\(client.url)"
             ) { _, _ in
@@ -60,6 +69,22 @@ struct APITarget: LoadTarget {
                 return connection
             }
         }
+        self.routes = endpoint == nil ? routes : routes.suffix(1)
+        self.directRoutes = routes.dropLast(self.routes.count)
+    }
+
+    /// An apiserver that is still out would add to the cost of the next fault.
+    func awaitBalancer(_ session: RunSession) async -> String? {
+        guard let endpoint = self.endpoint else { return nil }
+        let limit = Duration.seconds(60) + .nanoseconds(endpoint.returnTimeMax)
+        var missing: [String] = []
+        await pollUntil(within: limit, every: .milliseconds(200)) {
+            let removals = session.recorder.inspect { EndpointRemoval.all(in: $0) }
+            missing = removals.filter { $0.end == nil }.map(\.apiserver)
+            return missing.isEmpty
+        }
+        return missing.isEmpty
+            ? nil : "the endpoint did not take \(missing.joined(separator: ", ")) back"
     }
 
     /// Asks for the deletion of the workload's namespace, in a cluster that outlives the load.
