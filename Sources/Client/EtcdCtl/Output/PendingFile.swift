@@ -7,7 +7,7 @@ import Platform
 /// left from a killed writer, and the next writer removes it.
 struct PendingFile: ~Copyable {
     private let path: String
-    private let temporary: String
+    let temporary: String
     private let descriptor: Int32
 
     /// Only its owner may read it.
@@ -32,10 +32,16 @@ struct PendingFile: ~Copyable {
         try Files.write(bytes, to: self.descriptor, path: self.path)
     }
 
-    /// Replaces the file at the path, atomically and durably.
-    func commit() throws(PlatformError) {
-        guard fsync(self.descriptor) == 0, rename(self.temporary, self.path) == 0 else {
-            throw PlatformError("keeping", self.path)
+    /// Lets a reader lock the temporary file.
+    ///
+    /// The caller must exclude other writers by itself.
+    func unlock() { flock(self.descriptor, LOCK_UN) }
+
+    /// Replaces the file at the path, or at another in the same directory, atomically and durably.
+    func commit(to otherPath: String? = nil) throws(PlatformError) {
+        let path = otherPath ?? self.path
+        guard fsync(self.descriptor) == 0, rename(self.temporary, path) == 0 else {
+            throw PlatformError("keeping", path)
         }
         try Files.syncDirectory(Files.parent(of: self.path))
     }

@@ -5,6 +5,7 @@ extension Command {
     static func snapshotRestore(in group: String) -> Command {
         Command(
             name: "restore",
+            abbreviation: "r",
             operands: "FILE",
             summary: "Restore a member of a new cluster from a snapshot",
             details: """

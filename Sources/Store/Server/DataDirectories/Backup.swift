@@ -36,7 +36,7 @@ package struct Backup {
     }
 
     /// Whether the file ends in the SHA-256 of what is before, as a saved one does and a copied one not.
-    var hasHash: Bool { BoltFile.endsInHash(fileBytes: Files.size(self.rows.path) ?? 0) }
+    package var hasHash: Bool { BoltFile.endsInHash(fileBytes: Files.size(self.rows.path) ?? 0) }
 
     /// Reads all of the file, and holds the live keys in memory.
     ///

@@ -1,7 +1,5 @@
-import EtcdAPI
 import EtcdClient
 import Platform
-import StorePlatform
 
 extension Command {
     static let snapshot = Command(
@@ -9,7 +7,7 @@ extension Command {
         summary: "Save, inspect and restore snapshots",
         example: "snapshot save backup.db",
         commands: [
-            .snapshotRestore(in: "snapshot"), SnapshotSaving.command,
+            .snapshotRestore(in: "snapshot"), .snapshotRotate, SnapshotSaving.command,
             .snapshotStatus(in: "snapshot"),
         ]
     )
@@ -38,8 +36,7 @@ private enum SnapshotSaving {
                 .interrupted
             )
         }
-        let limit =
-            invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : .year
+        let limit = SnapshotDownload.limit(of: invocation)
         let version = try await Failure.with(.interrupted) {
             try await Interruption.cancelling {
                 try await within(limit, status: .interrupted) {
@@ -49,46 +46,15 @@ private enum SnapshotSaving {
         }
         Console.print("Snapshot saved at \(path)")
         if !version.isEmpty { Console.print("Server version \(version)") }
-        if await V2Glance(invocation, connection).hasKeys {
-            Console.note(
-                """
-                Warning: snapshots do not include v2 keys; `\(invocation.program) backup` \
-                copies them
-                """
-            )
-        }
+        await SnapshotDownload.warnOfV2Keys(invocation, connection)
     }
 
-    private static let hashBytes = 32
-
-    /// Returns the version of the stored form, which members tell from 3.6 on.
     private static func save(from client: EtcdClient, to path: String) async throws -> String {
         guard let target = try OutputFile.replaceablePath(path) else {
             throw PlatformError("creating", path, reason: "it is not a regular file")
         }
         let file = try PendingFile(target)
-        let progress = ProgressLine("fetching the snapshot")
-        defer { progress.end() }
-        let digest = Digest(.sha256)
-        var (version, size, tail) = ("", 0, [UInt8]())
-        // A stream is not tried again elsewhere; this moves on to a member that has a leader.
-        if client.endpoints.count > 1 { _ = try await client.status() }
-        var pieces = try await client.snapshot().makeAsyncIterator()
-        while let piece = try await pieces.next() {
-            try file.write(piece.blob)
-            size += piece.blob.count
-            progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
-            if version.isEmpty { version = piece.version }
-            tail += piece.blob
-            tail.dropLast(self.hashBytes).withUnsafeBytes(digest.update)
-            tail = tail.suffix(self.hashBytes)
-        }
-        guard tail == digest.finish() else {
-            throw Failure(
-                "the \(size) bytes received do not end with their SHA-256 checksum",
-                .interrupted
-            )
-        }
+        let version = try await SnapshotDownload.run(from: client, into: file)
         try file.commit()
         return version
     }

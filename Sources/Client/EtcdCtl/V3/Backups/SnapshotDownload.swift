@@ -1,0 +1,54 @@
+import EtcdAPI
+import EtcdClient
+import Platform
+import StorePlatform
+
+/// The transfer of a member's snapshot into a file.
+enum SnapshotDownload {
+    static let hashBytes = 32
+
+    static func limit(of invocation: Invocation) -> Duration {
+        invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : .year
+    }
+
+    /// Returns the version of the stored form, which members tell from 3.6 on.
+    static func run(
+        from client: EtcdClient,
+        into file: borrowing PendingFile
+    ) async throws -> String {
+        let progress = ProgressLine("fetching the snapshot")
+        defer { progress.end() }
+        let digest = Digest(.sha256)
+        var (version, size, tail) = ("", 0, [UInt8]())
+        // A stream is not tried again elsewhere; this moves on to a member that has a leader.
+        if client.endpoints.count > 1 { _ = try await client.status() }
+        var pieces = try await client.snapshot().makeAsyncIterator()
+        while let piece = try await pieces.next() {
+            try file.write(piece.blob)
+            size += piece.blob.count
+            progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
+            if version.isEmpty { version = piece.version }
+            tail += piece.blob
+            tail.dropLast(self.hashBytes).withUnsafeBytes(digest.update)
+            tail = tail.suffix(self.hashBytes)
+        }
+        guard tail == digest.finish() else {
+            throw Failure(
+                "the \(size) bytes received do not end with their SHA-256 checksum",
+                .interrupted
+            )
+        }
+        return version
+    }
+
+    static func warnOfV2Keys(_ invocation: Invocation, _ connection: Connection) async {
+        if await V2Glance(invocation, connection).hasKeys {
+            Console.note(
+                """
+                Warning: snapshots do not include v2 keys; `\(invocation.program) backup` \
+                copies them
+                """
+            )
+        }
+    }
+}
