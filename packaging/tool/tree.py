@@ -54,6 +54,10 @@ def services(program):
         # Without settings of its own a member would take the ports of the others.
         "lib/systemd/system/ternd@.service": unit(
             description="etcd-compatible store, member %i", name="%i", optional="", settings="/etc/default/ternd-%i"),
+        "lib/systemd/system/ternd-backup.service": filled(
+            "systemd/ternd-backup.service.template", program=pathlib.PurePath(program).with_name("ternctl")),
+        "lib/systemd/system/ternd-backup.timer": copy(PACKAGING / "systemd/ternd-backup.timer"),
+        "share/tern/default/ternd-backup": copy(PACKAGING / "default/ternd-backup"),
         "lib/sysusers.d/tern.conf": copy(PACKAGING / "systemd/sysusers.conf"),
         "share/tern/default/ternd": copy(PACKAGING / "default/ternd"),
     }

@@ -285,6 +285,9 @@ def main():
     checked = promtool("check", "rules", ALERTS)
     if checked.returncode != 0:
         refuse(f"promtool refuses the alerts:\n{checked.stdout}", 1)
+    tested = promtool("test", "rules", ROOT / "scripts/acceptance/backup-alerts.yaml")
+    if tested.returncode != 0:
+        refuse(f"the alerts on backups are wrong:\n{tested.stdout}", 1)
     try:
         with contextlib.ExitStack() as stack:
             directory = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="monitoring-")))

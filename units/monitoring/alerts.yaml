@@ -130,3 +130,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses only {{ $value | humanizePercentage }} of its database file; defragment it."
+  # These read the metrics file of ternctl snapshot rotate; see docs/store/backups.md.
+  - name: tern-backups
+    rules:
+      # One fresh backup on any host is enough. A time far in the future proves nothing.
+      - alert: TernBackupTooOld
+        expr: |
+          min by (job) (label_replace(
+            abs(time() - tern_backup_timestamp_seconds) / tern_backup_max_age_seconds,
+            "job", "$1", "cluster_job", "(.*)")) > 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The newest backup of {{ $labels.job }} is too old; look at the log of its backup service."
+      - alert: TernBackupMissing
+        expr: |
+          count by (job) (up{job=~".*(tern|etcd).*"})
+          unless on (job) label_replace(tern_backup_timestamp_seconds, "job", "$1", "cluster_job", "(.*)")
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "No backup of {{ $labels.job }} is known; none was made, or its metrics file is not collected."
