@@ -167,6 +167,7 @@ package struct Capabilities: Sendable {
         case .localLinks where cluster.filtersPackets, .ownProcesses where cluster.usesSystemd,
             .builtInStore where !cluster.hasBuiltInStore,
             .etcdAPI where !cluster.hasEtcdAPI, .service where cluster.plannedService == nil,
+            .backupTimer where cluster.backups == nil,
             .ownCertificates where cluster.tls == nil:
             return "it needs \(capability.text)"
         case .syncCalls where cluster.diskInterception == nil && self.use != .planned,
@@ -175,6 +176,9 @@ package struct Capabilities: Sendable {
                 ?? (self.use == .boardOfRun
                     ? "the run's schedule has no such disk fault"
                     : "it needs tern up --disk-faults, after tern down")
+        case .backupTimer where !cluster.backsUpLocally:
+            return
+                "the timer's backups are on the members' hosts, in \(cluster.snapshotDirectory); name a file on this machine"
         case .ownUnits where cluster.hasForeignUnits:
             return "it changes units or data, and the lab did not render this cluster's units"
         case .command(.upgrade) where cluster.hasEtcdAPI: return "it needs --store or --binary"

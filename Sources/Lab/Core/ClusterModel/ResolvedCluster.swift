@@ -58,6 +58,7 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var renamedFlags: [String]?
     package var realCluster: RealCluster?
     package var container: Container?
+    package var backups: BackupSchedule?
     /// The system whose members follow those of the store.
     package var system: ReplicatedSystem?
 

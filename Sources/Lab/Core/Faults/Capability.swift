@@ -2,7 +2,7 @@
 package enum Capability: Hashable, Sendable {
     case blockedLinks, delayedLinks, packetLoss, localLinks, peerLinks
     case ownProcesses, syncCalls, fileCalls, clocks, breakpoints
-    case ownUnits, ownCertificates, threeVoters
+    case ownUnits, ownCertificates, threeVoters, backupTimer
     /// The lab may change members or data; `mustBeScheduled` if a run has to know of it in advance.
     case changes(mustBeScheduled: Bool)
     case builtInStore
@@ -30,6 +30,7 @@ package enum Capability: Hashable, Sendable {
         case .breakpoints: "hardware breakpoints"
         case .ownUnits: "units that the lab rendered"
         case .ownCertificates: "tls: auto"
+        case .backupTimer: "the key backups in the cluster file"
         case .threeVoters: "three voters"
         case .changes: "in a run, a cluster that the run starts"
         case .builtInStore: "etcd or ternd"

@@ -275,6 +275,10 @@ package struct ClusterDown: Sendable {
                 result.add(.deleted, ["data of \(name)"])
             }
         }
+        for path in cluster.localBackupStorage where Files.exists(path) {
+            try Files.remove(path)
+            result.add(.deleted, ["backups in \(path)"])
+        }
         // The catalog's own data directory is deleted whole.
         let isOwn = self.catalog.owns(self.directory)
         for path in cluster.localStorage

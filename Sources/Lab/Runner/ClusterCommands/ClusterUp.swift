@@ -99,6 +99,7 @@ package struct ClusterUp: Sendable {
             defer { withExtendedLifetime(reservation) {} }
             // Somebody may have put a backup where the members of a new cluster look for their data.
             hadData = hadData || cluster.localStorage.contains(where: Files.exists)
+            hadData = hadData || cluster.localBackupStorage.contains(where: Files.exists)
             try cluster.checkIsLaunchable()
             try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
             let units = try await self.survey(&cluster)
@@ -114,6 +115,7 @@ package struct ClusterUp: Sendable {
                 needsUndo = true
             }
             let status = try await self.launch(cluster, in: directory, reservation, units)
+            if cluster.backups != nil { try await directory.client.send(.startBackups) }
             return Self.result(status, wasUp: false, since: begun)
         } catch {
             if needsUndo {

@@ -210,6 +210,7 @@ enum VerdictJSON {
             ("bump", .integer(outcome.restore.bump)),
             ("compacted", .boolean(outcome.restore.compacted)),
             ("lostWrites", .integer(outcome.lostWrites.count)),
+            ("lostTime", .optional(outcome.lostTime)),
             ("timeToResume", .optional(outcome.timeToResume)),
             ("watchers", .integer(outcome.watchers)),
             ("silentWatchers", .array(outcome.silentWatchers.map { Self.watcher($0, history) })),

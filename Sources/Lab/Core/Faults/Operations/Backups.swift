@@ -4,7 +4,10 @@ extension FaultKind {
 
     public static let backup: FaultKind = FaultKind(
         "backup",
-        operands: FaultOperands("FILE", "File to write. An existing file is replaced."),
+        operands: FaultOperands(
+            "FILE",
+            "File to write. An existing file is replaced. @latest runs the command of the backup timer."
+        ),
         traits: [.triggersCrashPoints],
         buttons: [
             .cluster("Back up", "file=backup.db").confirming("This replaces the file if it exists.")
@@ -19,7 +22,10 @@ extension FaultKind {
 
     public static let restore: FaultKind = FaultKind(
         "restore",
-        operands: FaultOperands("FILE", "Backup from tern backup or etcdctl snapshot save."),
+        operands: FaultOperands(
+            "FILE",
+            "Backup from tern backup or etcdctl snapshot save, or @latest for the timer's newest."
+        ),
         options: [
             FaultOption(
                 name: "bump-revision",

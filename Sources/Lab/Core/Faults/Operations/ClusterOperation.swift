@@ -37,6 +37,9 @@ extension Fault {
         if case .add(let name, _) = self.operation { name } else { nil }
     }
 
+    /// In place of a file, the newest backup of the cluster file's timer.
+    package static let latestBackup = "@latest"
+
     /// The backup that it writes, and the one that it reads.
     package var backupFile: String? {
         if case .backup(let file) = self.operation { file } else { nil }
@@ -82,6 +85,7 @@ extension Fault {
     /// The same fault with a function applied to the path of its backup file or executable.
     public func mappingPaths(_ transform: (String) throws -> String) rethrows -> Fault {
         switch self.operation {
+        case .backup(Self.latestBackup), .restore(Self.latestBackup, _): self
         case .backup(let file): self.with(.backup(file: try transform(file)))
         case .restore(let file, let bump):
             self.with(.restore(file: try transform(file), bump: bump))
@@ -186,6 +190,7 @@ struct OperationFault: FaultClass {
         case .moveLeader: [.store(.leader)]
         case .compact: change + [.store(.compaction)]
         case .defrag: [.changes(mustBeScheduled: false), .store(.leader), .store(.defragmentation)]
+        case .backup(Fault.latestBackup), .restore(Fault.latestBackup, _): change + [.backupTimer]
         case .backup: change + [.store(.backup)]
         case .restore: change + [.ownUnits, .store(.backup), .store(.etcdFiles)]
         case .corrupt, .oldDisk:

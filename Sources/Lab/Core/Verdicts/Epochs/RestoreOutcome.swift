@@ -13,6 +13,8 @@ package struct RestoreOutcome: Sendable, Hashable {
     package var restore: RestoreEvent
     /// The workload's acknowledged writes that the store had before the restore and that the backup lacks.
     package var lostWrites: [OperationID]
+    /// The time from the first to the last acknowledgement of those writes; nil if there are none.
+    package var lostTime: Int64?
     /// The time from the restore's request to the first acknowledged write after it; nil if there
     /// was none.
     package var timeToResume: Int64?
@@ -30,11 +32,16 @@ package struct RestoreOutcome: Sendable, Hashable {
                 $0.isRestore && $0.window(until: .max).contains(epoch.start)
             }
             let writes = run.operations(in: index).map(\.element).filter(run.history.wrote)
+            let lostWrites = Self.lostWrites(at: index, of: run)
+            // A response may be delayed beyond the restore.
+            let lostTimes = lostWrites.map { min(run.history.operations[$0].ret, epoch.start) }
+                .sorted()
             return RestoreOutcome(
                 time: epoch.start,
                 requestTime: request?.requestedStart,
                 restore: origin.restore,
-                lostWrites: Self.lostWrites(at: index, of: run),
+                lostWrites: lostWrites,
+                lostTime: lostTimes.last.map { $0 - lostTimes[0] },
                 timeToResume: writes.filter {
                     $0.process < History.firstFinalReadProcess || $0.isCanary
                 }.map(

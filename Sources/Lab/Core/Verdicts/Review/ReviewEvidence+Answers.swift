@@ -203,7 +203,7 @@ extension ReviewEvidence {
     var restoreDraft: AnswerDraft {
         var draft = AnswerDraft(.restore, needing: [.backup, .restore])
         guard !self.trials(.restore).isEmpty else { return draft }
-        guard let time = self.judgement.restores.first?.timeToResume else {
+        guard let outcome = self.judgement.restores.first, let time = outcome.timeToResume else {
             draft.doubts = ["No write succeeded after the restore."]
             return draft
         }
@@ -211,10 +211,24 @@ extension ReviewEvidence {
             self.hasData ? self.assessment.databaseSize.map { Figures.decimalBytes($0.first) } : nil
         draft.figures = [
             "A restore of \(size ?? "a nearly empty database") takes \(SpanText.rounded(time)), until the first write succeeds.",
-            "It loses the writes since the backup.",
+            self.loss(in: outcome),
         ]
         draft.command = self.hasData ? nil : self.command(adding: "--data backup.db")
         return draft
+    }
+
+    private func loss(in outcome: RestoreOutcome) -> String {
+        guard let period = self.course.history[.backupPeriod].flatMap({ Int64($0) }), period > 0
+        else {
+            return "It loses the writes since the backup."
+        }
+        var lost = Figures.quantity(outcome.lostWrites.count, "acknowledged write")
+        if let time = outcome.lostTime, time > 0 {
+            lost = "\(SpanText.seconds(time)) s of writes (\(lost))"
+        }
+        let every = SpanText.whole(.nanoseconds(period))
+        return "From a fresh backup, it lost \(lost). With a backup every \(every), a restore can"
+            + " lose \(every) of writes, and more if backups are slow or fail."
     }
 
     var diskDraft: AnswerDraft {

@@ -221,6 +221,13 @@ package enum ClusterDescription {
             write: { $0.data.map { .string($0.argument) } }
         )
         keys.add(
+            "backups",
+            BackupSchedule.keys.shape,
+            "A service and a timer that take regular backups. Default: none.",
+            check: { $0.backups = BackupSchedule.keys.read($1, over: BackupSchedule(), &$2) },
+            write: { $0.backups.map(BackupSchedule.keys.document) }
+        )
+        keys.add(
             "zones",
             ZonesDescription.zones.shape,
             "The zones and the network between them.",

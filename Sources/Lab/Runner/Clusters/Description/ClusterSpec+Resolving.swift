@@ -95,6 +95,7 @@ extension ClusterSpec {
         (cluster.profile, cluster.system) = (self.store.profile, system)
         (cluster.release, cluster.container) = (self.store.release, self.container)
         cluster.realCluster = self.realCluster
+        cluster.backups = self.backups
         cluster.dependencies =
             self.dependencies.isEmpty
             ? nil : self.dependencies.map { $0.placed(besides: self.file) }
@@ -109,6 +110,7 @@ extension ClusterSpec {
         problems +=
             self.variableProblems(in: cluster)
             + self.conditionProblems(in: cluster, previous: options.previous)
+        problems += self.backupProblems(in: cluster)
         if binary.isHere, cluster.storeKind.has(.likeEtcd) {
             problems += try self.checkFlags(of: &cluster)
         }

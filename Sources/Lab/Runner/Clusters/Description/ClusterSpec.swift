@@ -39,6 +39,7 @@ package struct ClusterSpec: Sendable {
     package var kubernetes: ControlPlane?
     package var syncTime: Duration?
     package var container: Container?
+    package var backups: BackupSchedule?
     package var realCluster: RealCluster?
     package var system: ReplicatedSystem?
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.

@@ -23,7 +23,7 @@ package struct UnitRenderer: Sendable {
         let rendered = self.cluster.members.filter { $0.unit == nil }
         return rendered.isEmpty
             ? []
-            : rendered.map(self.service(for:))
+            : rendered.map(self.service(for:)) + self.backupUnits()
                 + self.cluster.components.map(self.service(forComponent:)) + [
                     self.target(), self.slice(),
                 ]
@@ -113,10 +113,11 @@ package struct UnitRenderer: Sendable {
     }
 
     private func target() -> Unit {
-        let services = self.cluster.members.map(self.cluster.unitName(of:))
+        var units = self.cluster.members.map(self.cluster.unitName(of:))
+        if self.cluster.backups != nil { units.append(self.cluster.backupTimerName) }
         let text = Self.fill(
             UnitTemplates.target,
-            lines: ["wants": services.map { "Wants=\($0)" }],
+            lines: ["wants": units.map { "Wants=\($0)" }],
             words: [
                 "unit": self.cluster.targetName,
                 "file": self.source,

@@ -182,7 +182,7 @@ extension Experiment {
                 if step.fault.has(.changesVersion) {
                     step.fault = step.fault.mappingPaths(self.path)
                 }
-                if let file = step.fault.restoredFile,
+                if let file = step.fault.restoredFile, file != Fault.latestBackup,
                     !steps.contains(where: {
                         $0.at <= step.at && $0.fault.backupFile == file
                     })

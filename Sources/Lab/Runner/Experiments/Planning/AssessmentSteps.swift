@@ -85,9 +85,12 @@ struct AssessmentSteps {
 
     private mutating func addDatabaseMaintenance() throws {
         try self.add("defrag @all", .defrag, "The members are defragmented")
-        try self.add("backup backup.db", .backup, "A backup is saved")
+        // The timer's period may exceed the run, and a long rollback would hide writes that earlier steps lost.
+        let file =
+            self.capabilities.lack(of: .backupTimer) == nil ? Fault.latestBackup : "backup.db"
+        try self.add("backup \(file)", .backup, "A backup is saved")
         try self.add(
-            "restore backup.db --bump-revision 1000000 --mark-compacted",
+            "restore \(file) --bump-revision 1000000 --mark-compacted",
             .restore,
             "The backup is restored"
         )

@@ -92,6 +92,7 @@ extension ResolvedCluster {
             .quota: self.quota == .max ? nil : "\(self.quota)",
             .roundTrip: self.zonePairs.isEmpty ? nil : "\(self.longestRoundTrip.nanoseconds)",
             .syncTime: self.syncTime.map { "\($0.nanoseconds)" },
+            .backupPeriod: self.backups.map { "\($0.period.nanoseconds)" },
             .skipsSyncs: self.skipsSyncs ? "yes" : nil,
             .memoryLimit: self.enforcedContainer?.memoryLimit.map { "\($0)" },
             .startLimit: self.enforcedContainer?.startLimit.map { "\($0.nanoseconds)" },

@@ -5,7 +5,7 @@ import TLS
 
 /// Puts a cluster's units, certificates and binaries on one host, and takes them away again.
 package struct UnitInstaller: Sendable {
-    private let cluster: ResolvedCluster
+    let cluster: ResolvedCluster
     package let shell: HostShell
     /// The host's members whose units the lab renders.
     private let members: [ResolvedMember]
@@ -19,7 +19,8 @@ package struct UnitInstaller: Sendable {
     /// The names of the units on this host.
     package var units: [String] {
         guard !self.cluster.hasForeignUnits else { return [] }
-        return self.members.map(self.cluster.unitName(of:))
+        return (self.hasBackupTimer ? self.backupUnits : [])
+            + self.members.map(self.cluster.unitName(of:))
             + [self.cluster.targetName, self.cluster.sliceName]
     }
 
@@ -96,7 +97,10 @@ package struct UnitInstaller: Sendable {
         guard !self.units.isEmpty else { return }
         let script =
             "systemctl $manager daemon-reload\nsystemctl $manager enable --quiet \(self.cluster.targetName)"
-        try await self.shell.run(script, for: "enabling \(self.cluster.targetName)")
+        try await self.shell.run(
+            self.staleTimerRemoval + script,
+            for: "enabling \(self.cluster.targetName)"
+        )
     }
 
     /// A unified diff from the installed file to a rendered unit; empty if they differ in comments at most.

@@ -88,7 +88,7 @@ package struct ExperimentRun: Sendable {
 
     /// The schedule's backups, by whether they are in the run's directory.
     private var backups: (inside: Set<String>, outside: Set<String>) {
-        let all = self.plan.schedule.roster(from: []).backups
+        let all = self.plan.schedule.roster(from: []).backups.subtracting([Fault.latestBackup])
         let inside = all.filter { !$0.hasPrefix("/") && !$0.split(separator: "/").contains("..") }
         return (inside, all.subtracting(inside))
     }
@@ -98,7 +98,7 @@ package struct ExperimentRun: Sendable {
         guard self.plan.cluster.hasPrivateData, !self.plan.options.keepsData else { return nil }
         let directory = ClusterDirectory(path: self.plan.directory.path)
         return Leftovers(
-            [directory.dataPath, directory.secretsPath]
+            [directory.dataPath, directory.secretsPath] + self.plan.cluster.localBackupStorage
                 + self.backups.inside.map(self.plan.directory.file),
             haveUniqueNames: false
         )
@@ -135,9 +135,11 @@ package struct ExperimentRun: Sendable {
             self.printer.say("note: the data of this run is kept: \(use)")
         } else if !keeps {
             try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
+            try self.plan.cluster.localBackupStorage.forEach(Files.remove)
         } else if Files.exists(directory.secretsPath) {
+            let backups = self.plan.cluster.localBackupStorage.isEmpty ? "" : ", tern-backups/"
             self.printer.say(
-                "note: tern-secrets/ and data/ of this run contain its keys and passwords;"
+                "note: tern-secrets/\(backups) and data/ of this run contain its keys and passwords;"
                     + " exclude them when you share the run"
             )
         }

@@ -41,6 +41,7 @@ struct RunPhases: Sendable {
             if let access = self.supervision?.roster.access { try await users.add(to: access) }
             try await self.programs?.start()
             try await self.supervision?.measureRoundTrips()
+            try await self.startBackups()
             let sampling = Task { await self.supervision.map(ResourceSampler.init)?.run() }
             defer { sampling.cancel() }
             let keys = self.supervision.flatMap(ProgramKeys.init)
@@ -73,6 +74,14 @@ struct RunPhases: Sendable {
             // The keys can be deleted only with a quorum.
             await self.target.cleanUp(session) { if !succeeded { await self.healer?.healAll() } }
         }
+    }
+
+    /// An earlier backup would lack the users and objects that the workload starts with.
+    private func startBackups() async throws {
+        guard let supervision = self.supervision else { return }
+        let cluster = supervision.roster.access.cluster
+        guard cluster.backups != nil, cluster.isInstalled != true else { return }
+        try await supervision.client.send(.startBackups)
     }
 
     /// Nil unless operations have changed the members, and all of them are known to have succeeded.

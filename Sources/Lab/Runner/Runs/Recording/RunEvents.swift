@@ -84,14 +84,20 @@ actor RunEvents {
                 revision: restore.revision,
                 bump: restore.bump,
                 compacted: restore.bump > 0,
-                backupTime: restore.file.map { self.backupTimes[$0] } ?? restore.time
-                    - self.recorder.clock.origin
+                backupTime: self.backupTime(of: restore)
             )
             self.recorder.record(
                 event,
                 at: restore.time - self.recorder.clock.origin
             )
         }
+    }
+
+    private func backupTime(of restore: SupervisorEvent.Restore) -> Int64? {
+        let origin = self.recorder.clock.origin
+        guard let file = restore.file else { return restore.time - origin }
+        guard file == Fault.latestBackup else { return self.backupTimes[file] }
+        return restore.backupTime.map { $0 - origin }
     }
 
     /// Only writes that had not reached the survivor of a `force-new-cluster` are excused.

@@ -38,6 +38,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case mappedFiles
     /// Begin to enforce the probes and the memory limit of the members' containers; answered by `done`.
     case enforceContainers
+    /// Starts the timer of the key `backups`.
+    case startBackups
     /// The measurements and the kills of the containers so far; answered by `containers`.
     case containers
     /// Measure the round-trip time between two members; answered by `roundTrip`.
@@ -93,6 +95,8 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
         package var revision: Int64
         package var bump: Int64
         package var survivor: String?
+        /// For a backup of the timer, a monotonic time in its epoch at which it was complete.
+        package var backupTime: Int64?
     }
 }
 

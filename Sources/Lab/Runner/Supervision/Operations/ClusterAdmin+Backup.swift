@@ -13,13 +13,18 @@ import Platform
 extension ClusterAdmin {
     /// The path of a backup file; a relative one is in the cluster's or the run's directory.
     func path(ofBackup file: String) -> String {
-        file.hasPrefix("/") ? file : "\(self.roster.directory.path)/\(file)"
+        if file == Fault.latestBackup { return self.clients.access.cluster.latestBackupPath }
+        return file.hasPrefix("/") ? file : "\(self.roster.directory.path)/\(file)"
     }
 
     /// Saves the leader's snapshot.
     ///
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
+        if file == Fault.latestBackup {
+            let name = try await BackupTimer.backUp(self.roster.cluster)
+            return .result("cluster", "has the verified backup \(name)")
+        }
         guard let path = try OutputFile.replaceablePath(self.path(ofBackup: file)) else {
             throw ControlError("\(file) is not a regular file", exitCode: 64)
         }
@@ -92,7 +97,11 @@ extension ClusterAdmin {
         struct Status: Decodable {
             var revision: Int64
         }
-        let arguments = ["snapshot", "status", self.path(ofBackup: file), "--write-out", "json"]
+        // The lab has no floor for a backup of the timer, but an inspection includes the compacted revision.
+        let command = file == Fault.latestBackup ? "inspect" : "status"
+        let arguments = [
+            "util", "snapshot", command, self.path(ofBackup: file), "--write-out", "json",
+        ]
         let output = try await LocalFiles().run(Ternctl.path(), arguments)
         // The status gives the newest revision of a key. An empty store has none, and a compaction may have
         // discarded a deletion at the store's revision.
@@ -128,12 +137,15 @@ extension ClusterAdmin {
         self.roster.observer.reset()
         let revision = pending.backupRevision ?? 1
         if case .restore(let file, _) = pending.fault.operation {
-            let event = SupervisorEvent.Restore(
+            var event = SupervisorEvent.Restore(
                 time: MonotonicClock.now(),
                 file: file,
                 revision: revision,
                 bump: bump
             )
+            if file == Fault.latestBackup {
+                event.backupTime = await self.roster.backupTimer.latestTime
+            }
             self.roster.announce(.restore(event))
         }
         for name in pending.members { try await self.injector.start(name) }

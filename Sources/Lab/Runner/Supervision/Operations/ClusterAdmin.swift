@@ -43,6 +43,9 @@ package struct ClusterAdmin: Sendable {
     func complete(_ pending: PendingOperation) async throws -> [ProbeResult] {
         do {
             let results = try await self.steps(of: pending)
+            if pending.fault.has(.startsEpoch) {
+                try await BackupTimer.startNewSeries(of: self.roster.cluster)
+            }
             await self.roster.show(nil)
             try await self.roster.update { $0.pendingOperation = nil }
             return results

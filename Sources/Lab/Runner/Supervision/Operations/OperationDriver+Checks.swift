@@ -72,20 +72,11 @@ extension OperationDriver {
             return cluster.replicas.map(\.name) == names
                 ? "\(names[0]) is the only voting member" : nil
         case .moveLeader, .defrag: return learner.map { "\($0) is a learner; promote it first" }
+        case .backup(Fault.latestBackup): return nil
+        case .restore(Fault.latestBackup, _) where !Files.isLink(cluster.latestBackupPath):
+            throw FaultNotReady("the timer has not taken a backup yet")
         case .backup(let file):
-            let path = self.admin.path(ofBackup: file)
-            if Files.isDirectory(path) { return "\(path) is a directory" }
-            if case .snapshot(let snapshot, _) = cluster.data,
-                (try? await LocalFiles().run("test", [path, "-ef", snapshot])) != nil
-            {
-                return
-                    "it would overwrite the snapshot that the cluster started from; choose another file"
-            }
-            if try OutputFile.replaceablePath(path) == nil {
-                return "\(path) is not a regular file"
-            }
-            return Files.isDirectory(Files.parent(of: path))
-                ? nil : "there is no directory \(Files.parent(of: path))"
+            return try await self.problem(writing: file, in: cluster)
         case .restore(let file, _):
             _ = try Ternctl.path()
             let path = self.admin.path(ofBackup: file)
@@ -118,6 +109,23 @@ extension OperationDriver {
             .emptyDisk, .named:
             return nil
         }
+    }
+
+    private func problem(writing file: String, in cluster: ResolvedCluster) async throws -> String?
+    {
+        let path = self.admin.path(ofBackup: file)
+        if Files.isDirectory(path) { return "\(path) is a directory" }
+        if case .snapshot(let snapshot, _) = cluster.data,
+            (try? await LocalFiles().run("test", [path, "-ef", snapshot])) != nil
+        {
+            return
+                "it would overwrite the snapshot that the cluster started from; choose another file"
+        }
+        if try OutputFile.replaceablePath(path) == nil {
+            return "\(path) is not a regular file"
+        }
+        return Files.isDirectory(Files.parent(of: path))
+            ? nil : "there is no directory \(Files.parent(of: path))"
     }
 
     /// A host or a directory that would make the operation fail halfway.

@@ -1,5 +1,6 @@
 import Clusters
 import Launchers
+import LabPlatform
 import Platform
 import Chaos
 import ClusterModel
@@ -72,8 +73,11 @@ actor OperationDriver: FaultDriver {
                 try await admin.complete(pending) + [
                     admin.confirmDowngrade(to: pending.clusterVersion ?? "")
                 ]
-        case .add, .promote, .remove, .replace, .upgrade, .downgrade, .restore, .forceNewCluster,
-            .rollingRestart:
+        case .restore, .forceNewCluster:
+            let lock = try await admin.roster.backupTimer.hold(cluster, within: admin.copyLimit)
+            defer { withExtendedLifetime(lock) {} }
+            self.results = try await admin.complete(self.begin(fault, on: members))
+        case .add, .promote, .remove, .replace, .upgrade, .downgrade, .rollingRestart:
             self.results = try await admin.complete(self.begin(fault, on: members))
         }
         self.results += self.skippedMembers(of: fault, in: cluster)

@@ -11,6 +11,7 @@ actor Roster {
     nonisolated let clients: MemberClients
     nonisolated let observer: Observer
     nonisolated let fabric: LinkFabric
+    nonisolated let backupTimer = BackupTimer()
     private(set) var cluster: ResolvedCluster
     private(set) var isEnded = false
     /// The store revision just before each backup of a run, by file.
@@ -109,6 +110,7 @@ actor Roster {
     /// Stops the observer and all processes.
     func end(isOrderly: Bool) async {
         self.isEnded = true
+        await self.backupTimer.stop()
         let leader = self.observer.leader.member
         // They have no state, and their watches would delay the members' shutdown.
         for name in self.cluster.componentNames.reversed() {

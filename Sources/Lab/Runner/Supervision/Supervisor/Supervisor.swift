@@ -264,6 +264,8 @@ extension Supervisor {
                 files += await self.roster.launchers.processes?.untestedFiles(of: member.name) ?? []
             }
             return .files(files)
+        case .startBackups:
+            try await self.roster.backupTimer.start(for: self.roster, journal: self.journal)
         case .enforceContainers: await self.containers?.enforce()
         case .containers: return .containers(await self.containers?.records ?? [])
         case .awaitReady(let members, let limit, let advice):

@@ -1,0 +1,39 @@
+/// The key `backups` of a cluster file.
+package struct BackupSchedule: Codable, Hashable, Sendable {
+    package var period = Duration.seconds(3_600)
+    /// The number of backups that are kept.
+    package var keep = 24
+
+    package init() {}
+
+    /// The time from the timer's start to its first backup, so that frequent reboots cannot prevent all.
+    package var firstDelay: Duration { min(self.period, .seconds(60)) }
+
+    /// The time after which a backup is killed.
+    package static let timeout = Duration.seconds(3_600)
+}
+
+extension ResolvedCluster {
+    /// Whether the timer runs on this machine.
+    ///
+    /// Otherwise it runs on each of the other hosts.
+    package var backsUpLocally: Bool { self.original.members.allSatisfy(\.isLocal) }
+
+    /// The directory of the snapshots and the metrics file, on the hosts of the timer.
+    package var backupDirectory: String {
+        "\(self.backsUpLocally ? self.stateDirectory : self.hostDirectory)/tern-backups"
+    }
+
+    /// That directory, if the cluster has it on this machine.
+    package var localBackupStorage: [String] {
+        self.backups != nil && self.backsUpLocally ? [self.backupDirectory] : []
+    }
+
+    /// The directory of `ternctl snapshot rotate`.
+    package var snapshotDirectory: String { "\(self.backupDirectory)/snapshots" }
+    package var latestBackupPath: String { "\(self.snapshotDirectory)/latest.db" }
+
+    /// The dot keeps the name apart from those of members.
+    package var backupServiceName: String { "\(self.unitPrefix).backup.service" }
+    package var backupTimerName: String { "\(self.unitPrefix).backup.timer" }
+}

@@ -1,0 +1,58 @@
+import Basics
+import ClusterModel
+import Faults
+import YAMLFiles
+
+extension BackupSchedule {
+    static let keys = FileKeys<BackupSchedule, BackupSchedule>(
+        "backups",
+        "A timer that saves and verifies snapshots."
+    ) { keys in
+        keys.add(
+            "every",
+            .duration,
+            "The time between backups, at least 1s. Default: 1h.",
+            check: { schedule, value, problems in
+                guard let period = value.duration else { return }
+                guard period >= .seconds(1) else {
+                    return problems.append(
+                        value.problem("expected a time of at least 1s, found \(value.text)")
+                    )
+                }
+                schedule.period = period
+            },
+            write: { .string(SpanText.whole($0.period)) }
+        )
+        keys.add(
+            "keep",
+            .integer(1...10_000),
+            "The number of backups to keep. Default: 24.",
+            read: { $0.keep = $1.integer ?? $0.keep },
+            write: { .integer($0.keep) }
+        )
+    }
+}
+
+extension ClusterSpec {
+    func backupProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {
+        guard cluster.backups != nil, let need = Self.unmetBackupNeed(of: cluster) else {
+            return []
+        }
+        return [self.problem("backups", "backups \(need)")]
+    }
+
+    private static func unmetBackupNeed(of cluster: ResolvedCluster) -> String? {
+        guard cluster.hasBuiltInStore else {
+            return "need a cluster of etcd or ternd"
+        }
+        let alternative = "use the package's ternd-backup.timer instead"
+        if cluster.hasForeignUnits { return "need rendered units; \(alternative)" }
+        if cluster.backsUpLocally { return nil }
+        guard cluster.usesSystemd else { return "on other hosts need \"launcher: systemd\"" }
+        guard cluster.tls == nil, cluster.users == nil else {
+            return "on other hosts cannot use the credentials of tls: auto and users: auto, which"
+                + " stay on this machine; \(alternative)"
+        }
+        return nil
+    }
+}
