@@ -46,6 +46,8 @@ import Testing
             "store: {binary: /bin/true, profile: {name: x, arguments: ['{listenClient}']}}"
         changes["dependencies"] = "dependencies: [{name: db, command: [sleep, 1]}]"
         changes["data"] = "data: 1MB"
+        changes["backups.every"] = "backups: {every: 7s}"
+        changes["backups.keep"] = "backups: {keep: 7}"
         changes["zones"] = "zones: {names: [a]}"
         changes["realCluster"] = "realCluster: {servesKubernetes: true}"
         changes["syncTime"] = "syncTime: 1ms"

@@ -27,6 +27,7 @@ import Verdicts
     private func run(
         _ header: KeyValuePairs<String, String> = [:],
         upgradingTo target: String = "3.7.1",
+        restoring revision: Int64 = 1,
         omitting omitted: AssessedStep.Topic? = nil,
         spoiling spoiled: AssessedStep.Topic? = nil
     ) throws -> AssessedRun {
@@ -48,7 +49,7 @@ import Verdicts
             try run.fault(fault, on: ["n2"], start..<start + 500, outcome: outcome)
             if step.topic == .restore {
                 run.add(
-                    RestoreEvent(revision: 1, bump: 0, compacted: false, backupTime: 0),
+                    RestoreEvent(revision: revision, bump: 0, compacted: false, backupTime: 0),
                     at: start + 50
                 )
             }
@@ -71,6 +72,25 @@ import Verdicts
         hang: Range<Int64> = 0..<0
     ) throws -> Answer {
         try #require(self.review(run, hang: hang).answers.first { $0.question == question })
+    }
+
+    /// The writes before the restore are acknowledged at 2 ms, 102 ms, and so on until 9,002 ms.
+    @Test(
+        arguments: [
+            (1, "9.00 s of writes (91 acknowledged writes)"),
+            (61, "3.00 s of writes (31 acknowledged writes)"),
+            (91, "1 acknowledged write"), (92, "0 acknowledged writes"),
+        ] as [(Int64, String)]
+    )
+    func `with a backup timer, the restore's answer has the seconds of lost writes`(
+        revision: Int64,
+        loss: String
+    ) throws {
+        let run = try self.run(["backupPeriod": "600000000000"], restoring: revision)
+        let text = try self.answer(.restore, run).text
+        #expect(text.contains("it lost \(loss). With a backup every 10m,"))
+        let plain = try self.answer(.restore, self.run(restoring: revision)).text
+        #expect(plain.contains("It loses the writes since the backup."))
     }
 
     @Test func `complete evidence gives yes to every question`() throws {

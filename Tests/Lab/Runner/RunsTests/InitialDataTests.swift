@@ -33,6 +33,32 @@ import Verdicts
         return password?.trimmingCharacters(in: .newlines)
     }
 
+    @Test func `a run restores its timer's backups, and deletes them`() async throws {
+        let shell = try Shell(
+            experiment: """
+                rate: 50
+                duration: 6s
+                sequential: true
+                schedule:
+                - {at: 1500ms, fault: restore @latest}
+                - {at: 3s, fault: backup @latest}
+                - {at: 4s, fault: restore @latest}
+                """,
+            cluster: "timer.yaml"
+        )
+        _ = try await self.saveSnapshot(in: shell, users: false)
+        try shell.write(
+            "apiVersion: tern/v1\nkind: Cluster\nname: timer\nmembers: 1\ndata: prod.db\n"
+                + "tls: auto\nbackups: {every: 1s, keep: 1}",
+            to: "timer.yaml"
+        )
+        let restores = try await shell.run(store: "tern").events(of: RestoreEvent.self)
+        try #require(restores.count == 2)
+        let secondBackup = try #require(restores[1].event.backupTime)
+        #expect(restores[0].time < secondBackup && secondBackup < restores[1].time)
+        #expect(!Files.exists(shell.latest.file("tern-backups")))
+    }
+
     @Test(arguments: ["tern", "etcd"])
     func `a run has the snapshot's keys, and leaves nothing of them`(_ store: String) async throws {
         let shell = try Shell(experiment: Self.schedule, cluster: "one")
