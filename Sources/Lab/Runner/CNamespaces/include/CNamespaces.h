@@ -7,6 +7,9 @@ int tern_network_unshare(void);
 /// Moves the calling thread into the network namespace of a descriptor. Returns 0, or an errno value.
 int tern_network_enter(int descriptor);
 
+/// Lets an interface of the calling thread's namespace carry 127.0.0.0/8. Returns 0, or an errno value.
+int tern_route_localnet(const char *interface);
+
 /// Creates a UTS namespace with a host name. Returns its descriptor, or a negated errno value.
 int tern_host_namespace_create(const char *name);
 

@@ -32,6 +32,7 @@ package actor ClusterNetwork {
         self.hostNames = cluster.needsHostNames ? try HostNames(directory: runtimeDirectory) : nil
         self.hub = try NetworkNamespace()
         try await self.hub.shell.run(Self.hubSetup, for: "creating the members' bridge")
+        try self.hub.routeLoopbackAddresses(through: "hub")
     }
 
     /// Adopts a changed roster, and connects its new members.
@@ -49,6 +50,7 @@ package actor ClusterNetwork {
                     + " peer name eth0 \(Self.singlePackets) netns \(namespace.path)",
                 for: goal
             )
+            try namespace.routeLoopbackAddresses(through: "eth0")
             try await namespace.shell.run(Self.memberSetup(number), for: goal)
             self.namespaces[number] = namespace
         }
@@ -96,7 +98,6 @@ package actor ClusterNetwork {
     /// A script that frees 127.0.0.0/8 for other interfaces, and then runs commands of `ip`.
     private static func setup(_ commands: [String]) -> String {
         let all = ["link set lo up", "address delete 127.0.0.1/8 dev lo"] + commands
-        return "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet\n"
-            + all.map { "ip \($0)" }.joined(separator: "\n")
+        return all.map { "ip \($0)" }.joined(separator: "\n")
     }
 }

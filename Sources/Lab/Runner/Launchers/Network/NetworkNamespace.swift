@@ -48,6 +48,14 @@ package final class NetworkNamespace: Sendable {
         return try body()
     }
 
+    /// Sets an interface's `route_localnet` by netlink, because a container's `/proc/sys` is read-only.
+    func routeLoopbackAddresses(through interface: String) throws {
+        let code = try self.enter { tern_route_localnet(interface) }
+        guard code == 0 else {
+            throw PlatformError("setting route_localnet on", interface, code: code)
+        }
+    }
+
     /// The file through which other processes enter it.
     var path: String { "/proc/\(getpid())/fd/\(self.descriptor)" }
 
