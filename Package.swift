@@ -199,7 +199,7 @@ let package = Package(
             ["Basics", "CCrypt", "COpenSSL", "CResolver", "CSystemd", "Platform"]
         ),
         edge("Lab/Runner/LabPlatform", ["CPlatform", "Platform"]),
-        edge("Lab/Runner/Tracing", ["CTracing", "Platform"]),
+        edge("Lab/Runner/Tracing", ["CTracing", "LabPlatform", "Platform"]),
         edge(
             "Lab/Runner/Disks",
             [
@@ -307,7 +307,8 @@ let package = Package(
             "Lab/Runner/Board",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "Documents", "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "Launchers",
+                "Documents", "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabPlatform",
+                "Launchers",
                 "Platform", "Reports", "Runs", "Supervision", "Verdicts", "WorkloadMessages",
                 "Workloads", "YAMLFiles", nioHTTP,
             ] + nio,

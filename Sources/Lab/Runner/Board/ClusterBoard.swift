@@ -13,11 +13,15 @@ package struct ClusterBoard: Sendable {
     /// Opens the socket; with `links: netns` it executes this command again in the members' network.
     ///
     /// `hasConsent` allows faults on an installed cluster.
-    package init(_ directory: ClusterDirectory, port: UInt16, hasConsent: Bool) async throws {
+    package init(
+        _ directory: ClusterDirectory,
+        on address: BoardAddress,
+        hasConsent: Bool
+    ) async throws {
         let entry = ClientSettings(of: try await directory.runningClient().status()).entry
         self.directory = directory
         self.consent = Consent(isGiven: hasConsent, asker: "the board")
-        self.socket = try BoardSocket(port: port) {
+        self.socket = try BoardSocket(on: address) {
             guard !entry.isEmpty else { return }
             let words = entry + [try Executables.current()]
             throw OwnArguments.become(words.map { Array($0.utf8) } + OwnArguments.all.dropFirst())

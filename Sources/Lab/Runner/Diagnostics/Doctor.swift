@@ -209,8 +209,9 @@ extension Doctor {
         let limit = Machine.openFilesMax()
         let found = "at most \(limit)"
         guard limit < 4096 else { return Finding("open files", .ok, found) }
-        let advice =
-            "for many clients or members, raise the hard limit with LimitNOFILE= or limits.conf"
+        let setting =
+            Confinement.isContainer ? "--ulimit nofile=65536" : "LimitNOFILE= or limits.conf"
+        let advice = "for many clients or members, raise the hard limit with \(setting)"
         return Finding("open files", limit < 1024 ? .fail : .warn, found, advice: advice)
     }
 
@@ -258,14 +259,21 @@ extension Doctor {
             try SocketTable.checkAnswers()
             return Finding("proc", .ok, "process and socket owners are visible")
         } catch {
-            return Finding("proc", .fail, "\(error)", advice: "modprobe tcp_diag, as root")
+            return Finding(
+                "proc",
+                .fail,
+                "\(error)",
+                advice: "modprobe tcp_diag, \(Confinement.asRoot)"
+            )
         }
     }
 
     private static func userNamespaces(_ environment: [String: String]) -> Finding {
         let name = "user namespaces"
-        let advice =
-            "required only for network namespaces: \(NetworkHub.creationRemedy)"
+        guard !NetworkTools.isPrivileged else {
+            return Finding(name, .ok, "not needed with SYS_ADMIN and NET_ADMIN")
+        }
+        let advice = "required only for network namespaces: \(NamespaceRemedy.onThisMachine)"
         guard let unshare = Executables.find("unshare", path: environment["PATH"]) else {
             return Finding(
                 name,
@@ -289,7 +297,7 @@ extension Doctor {
             "netns links",
             .warn,
             reason,
-            advice: "for links: netns and lossy, \(remedy)"
+            advice: "for systems, links: netns and lossy, \(remedy)"
         )
     }
 
@@ -305,7 +313,10 @@ extension Doctor {
 
     private static func systemd(_ environment: [String: String]) -> Finding {
         guard Executables.find("systemd-analyze", path: environment["PATH"]) != nil else {
-            let advice = "required only for the systemd launchers: install the systemd package"
+            let remedy =
+                Confinement.isContainer
+                ? "use those outside the container" : "install the systemd package"
+            let advice = "required only for the systemd launchers: \(remedy)"
             return Finding("systemd", .warn, "systemd-analyze is missing", advice: advice)
         }
         let runs = Files.isDirectory("/run/systemd/system")

@@ -1,5 +1,6 @@
 import CTracing
 import Foundation
+import LabPlatform
 package import Platform
 
 /// A child of the lab, as `/proc` exposes its threads and memory.
@@ -14,7 +15,8 @@ package struct TracedProcess: Sendable {
     package static var obstacle: String? {
         #if arch(x86_64)
         self.isPermitted
-            ? nil : "kernel.yama.ptrace_scope forbids tracing the members; set it to 1 with sysctl"
+            ? nil
+            : "kernel.yama.ptrace_scope forbids tracing the members; set it to 1 with sysctl, \(Confinement.asRoot)"
         #else
         "clock faults and crash points in functions need x86-64"
         #endif
@@ -33,7 +35,7 @@ package struct TracedProcess: Sendable {
     /// Whether Yama lets this process trace its children.
     package static var isPermitted: Bool {
         let scope = (try? Files.readText("/proc/sys/kernel/yama/ptrace_scope"))?.first
-        return scope != "3" && (scope != "2" || geteuid() == 0)
+        return scope != "3" && (scope != "2" || Confinement.has(.sysPtrace))
     }
 
     func path(_ name: String) -> String { "/proc/\(self.pid)/\(name)" }

@@ -14,7 +14,7 @@ struct DoctorCommand: AsyncParsableCommand {
     )
 
     @Argument(
-        help: "Cluster file whose faults, and under systemd whose hosts, to check.",
+        help: "Cluster file whose requirements and faults to check.",
         completion: .file(extensions: ["yaml", "yml", "json"])
     )
     var file: String?
@@ -29,25 +29,35 @@ struct DoctorCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let cluster = try self.file.map {
-            try ClusterPreview(
-                file: $0,
-                shipped: ShippedFiles.file($0),
-                launcher: self.launcher.launcher
-            ).cluster
-        }
-        var findings =
-            if let cluster, cluster.usesSystemd {
-                try await Doctor.examineHosts(of: cluster)
-            } else {
-                await Doctor.examine()
-            }
-        findings += cluster.map(Doctor.examineEndpoint) ?? []
-        findings += cluster.map(Doctor.examineFaults) ?? []
+        let findings =
+            if let file = self.file { try await self.examine(file) } else { await Doctor.examine() }
         switch self.options.output {
         case .text: print(Screen.output.table(Doctor.text(findings)), terminator: "")
         case .json: print(Doctor.json(findings).pretty, terminator: "")
         }
         guard Doctor.isHealthy(findings) else { throw DoctorVerdict(findings) }
+    }
+
+    private func examine(_ file: String) async throws -> [Doctor.Finding] {
+        func resolve(needsPrograms: Bool) throws -> ResolvedCluster {
+            try ClusterPreview(
+                file: file,
+                shipped: ShippedFiles.file(file),
+                launcher: self.launcher.launcher,
+                needsPrograms: needsPrograms
+            ).cluster
+        }
+        let cluster = try resolve(needsPrograms: false)
+        var findings: [Doctor.Finding]
+        if cluster.usesSystemd {
+            findings = try await Doctor.examineHosts(of: cluster)
+        } else {
+            let start = Doctor.examineStart { try resolve(needsPrograms: true) }
+            findings = await Doctor.examine() + start
+            // No fault works on a cluster that cannot start.
+            guard Doctor.isHealthy(start) else { return findings }
+        }
+        findings += Doctor.examineEndpoint(of: cluster)
+        return findings + Doctor.examineFaults(on: cluster)
     }
 }

@@ -128,6 +128,17 @@ import Testing
         )
     }
 
+    @Test(arguments: [
+        "members: 3\nstore: {binary: ./absent}",
+        "system: {name: s, client: [sh], services: [{name: db, command: [./absent]}]}",
+    ])
+    func `doctor fails for a cluster with a missing program`(keys: String) async throws {
+        let file = try self.file("apiVersion: tern/v1\nkind: Cluster\nname: lab\n\(keys)\n")
+        let result = try await self.tern(["doctor", file])
+        #expect(result.status == 3, "\(result.errors)")
+        #expect(result.output.contains("fail  cluster") && result.output.contains("absent"))
+    }
+
     @Test func `doctor passes here, and says what to do where etcd is missing`() async throws {
         let fine = try await self.tern(["doctor"])
         #expect(fine.status == 0, "\(fine.output)")

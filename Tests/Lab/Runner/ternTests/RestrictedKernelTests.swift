@@ -3,7 +3,7 @@ import Testing
 
 /// `tern` on a kernel that lacks or denies a system call.
 @Suite(.enabled(if: TestMachine.isX86, "needs x86-64")) struct RestrictedKernelTests {
-    private enum Call: Int { case ptrace = 101, pidfdOpen = 434, closeRange = 436 }
+    private enum Call: Int { case ptrace = 101, unshare = 272, pidfdOpen = 434, closeRange = 436 }
 
     /// Runs `tern` under a seccomp filter that answers one call with ENOSYS.
     private func tern(
@@ -35,6 +35,14 @@ import Testing
             let up = try await self.tern("up", "one", without: .closeRange, in: shell)
             #expect(up.status == 0, "\(up.errors)")
         }
+    }
+
+    @Test func `doctor fails only for the clusters that need namespaces`() async throws {
+        let refused = try await self.tern("doctor", "netns", without: .unshare, in: Shell())
+        #expect(refused.status == 3 && refused.output.contains("fail  cluster"))
+        #expect(!refused.output.contains("kinds are supported"))
+        let proxied = try await self.tern("doctor", "three", without: .unshare, in: Shell())
+        #expect(proxied.status == 0 && proxied.output.contains("warn  netns links"))
     }
 
     @Test func `doctor notices the calls that the lab needs`() async throws {

@@ -19,7 +19,8 @@ package struct ClusterPreview: Sendable {
         file: String,
         shipped: String? = nil,
         links: LinkMode? = nil,
-        launcher: Launcher? = nil
+        launcher: Launcher? = nil,
+        needsPrograms: Bool = false
     ) throws {
         if links == nil, launcher == nil, !file.contains("/"), !Files.isFile(file),
             let known = try ResolvedCluster.recorded(
@@ -41,7 +42,7 @@ package struct ClusterPreview: Sendable {
             ])
         }
         var spec = try ClusterSpec.load(file).launched(by: launcher)
-        var options = ResolutionOptions(links: links, needsBinary: false)
+        var options = ResolutionOptions(links: links, needsBinary: needsPrograms)
         let directory = spec.effectiveStateDirectory(options)
         options.previous = try ResolvedCluster.recorded(in: directory)
         if let installed = options.previous, installed.isInstalled == true {

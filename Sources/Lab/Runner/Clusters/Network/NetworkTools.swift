@@ -1,3 +1,4 @@
+import LabPlatform
 import Platform
 
 /// The programs that create and configure network namespaces.
@@ -18,9 +19,6 @@ package enum NetworkTools {
     ///
     /// It then needs no user namespace, in which root would lose its access to other users' files.
     package static var isPrivileged: Bool {
-        let needed: UInt64 = 1 << 12 | 1 << 21
-        let line = (try? Files.readText("/proc/self/status"))?.split(separator: "\n")
-            .first { $0.hasPrefix("CapEff:") }
-        return (line.flatMap { UInt64($0.suffix(16), radix: 16) } ?? 0) & needed == needed
+        Confinement.has(.netAdmin) && Confinement.has(.sysAdmin)
     }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import LabPlatform
 
 /// A traffic-control filter that sends the packets between two addresses to the lab's relay.
 ///
@@ -76,6 +77,7 @@ package struct PacketRedirect: Hashable, Sendable {
         if descriptor >= 0 { close(descriptor) }
         if descriptor < 0, NetworkTools.isPrivileged {
             return "\(subject) need packet sockets; add the capability NET_RAW"
+                + (Confinement.isContainer ? " with --cap-add NET_RAW" : "")
         }
         let filter = Self(sender: nil, source: "127.1.0.1", destination: "127.2.0.1")
         let script = """
@@ -87,13 +89,16 @@ package struct PacketRedirect: Hashable, Sendable {
             echo configured
             """
         let words = NetworkTools.unshare + ["/bin/sh", "-ec", script]
-        let output = (try? BriefCommand.output(of: words[0], Array(words.dropFirst()))) ?? ""
+        let output: String
+        do { output = try BriefCommand.output(of: words[0], Array(words.dropFirst())) } catch {
+            return "\(subject) could not be tried (\(error))"
+        }
         let lines = output.split(separator: "\n")
         if lines.last == "configured" { return nil }
         let cause = lines.first { $0 != "created" } ?? "no output"
         let remedy =
             lines.contains("created")
-            ? "load the kernel modules sch_ingress, cls_u32 and act_mirred"
+            ? "load the kernel modules sch_ingress, cls_u32 and act_mirred \(Confinement.asRoot)"
             : "see \"netns links\" in tern doctor"
         return "\(subject) cannot be set up (\(cause)); \(remedy)"
     }()

@@ -37,6 +37,14 @@ package struct HostNames: Sendable {
         return ["/bin/sh", "-c", script, "sh"]
     }
 
+    /// Whether a trial of `creation` ends without its namespaces.
+    package static var areForbidden: Bool {
+        let script = "echo ${\(Self.variable):-forbidden}"
+        let words = NetworkHub.creation + Self.creation + ["/bin/sh", "-c", script]
+        let output = try? BriefCommand.output(of: words[0], Array(words.dropFirst()))
+        return output == "forbidden\n"
+    }
+
     private let directory: String
     private let machineLines: String
     private var memberLines = ""

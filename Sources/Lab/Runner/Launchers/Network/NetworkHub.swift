@@ -1,6 +1,7 @@
 import Clusters
 import CNamespaces
 import Glibc
+import LabPlatform
 import Platform
 
 /// The network namespace of the bridge, the supervisor and the clients of a cluster with `links: netns`.
@@ -77,37 +78,26 @@ package enum NetworkHub {
         ]
         let script = HostShell(host: nil, isUser: false).preamble + trial.joined(separator: "\n")
         let words = Self.creation + ["/bin/sh", "-c", script]
-        let output = (try? BriefCommand.output(of: words[0], Array(words.dropFirst()))) ?? ""
+        let output: String
+        do { output = try BriefCommand.output(of: words[0], Array(words.dropFirst())) } catch {
+            return (
+                "a network namespace could not be tried (\(error))",
+                "retry when the machine is less busy"
+            )
+        }
         let lines = output.split(separator: "\n")
         if lines.last == "configured" { return nil }
         let cause = lines.first { $0 != "created" } ?? "no output"
         return lines.contains("created")
             ? (
                 "a network namespace cannot be configured (\(cause))",
-                "load the kernel modules bridge, veth, nf_tables and nft_numgen, and mount /proc/sys writable"
+                "load the kernel modules bridge, veth, nf_tables and nft_numgen \(Confinement.asRoot)"
             )
             : (
                 "a network namespace cannot be created (\(cause))",
-                Self.creationRemedy
+                NamespaceRemedy.onThisMachine
             )
     }()
-
-    /// The setting of this system that would allow new namespaces.
-    package static var creationRemedy: String {
-        let settings = [
-            ("user.max_user_namespaces", "0", "1000"), ("user.max_net_namespaces", "0", "1000"),
-            ("kernel.apparmor_restrict_unprivileged_userns", "1", "0"),
-            ("kernel.unprivileged_userns_clone", "0", "1"),
-        ]
-        for (name, forbidding, allowing) in settings {
-            let value = try? Files.readText("/proc/sys/" + name.replacing(".", with: "/"))
-            if value == forbidding + "\n" {
-                return "run sysctl \(name)=\(allowing) as root on the host"
-            }
-        }
-        return (geteuid() == 0 ? "" : "run as root; ")
-            + "a container needs the capabilities SYS_ADMIN and NET_ADMIN"
-    }
 
     /// Identifies a process's network namespace by the inode of one of its files.
     ///

@@ -22,17 +22,18 @@ struct BoardCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Port to listen on. By default, a free one.", valueName: "number"))
     var port: UInt16?
 
+    @Flag(help: "Listen on 0.0.0.0, so that a container can publish the port.")
+    var allInterfaces = false
+
     @OptionGroup var consent: ConsentOption
     @OptionGroup var cluster: ClusterArgument
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
         let directory = try ClusterCatalog().find(self.cluster.name, advice: "tern board NAME")
-        let board = try await ClusterBoard(
-            directory,
-            port: self.port ?? 0,
-            hasConsent: self.consent.yes
-        )
+        let address = BoardAddress(port: self.port, hasAllInterfaces: self.allInterfaces)
+        let board = try await ClusterBoard(directory, on: address, hasConsent: self.consent.yes)
+        if let sentence = address.note(flag: "--all-interfaces") { note(sentence) }
         let options = self.options
         try await Interruption.whileWatching(isQuiet: true) {
             let isViolated = try await board.serve(

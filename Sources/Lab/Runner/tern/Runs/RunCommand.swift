@@ -134,6 +134,9 @@ struct RunCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Port of the board. By default, a free one.", valueName: "number"))
     var boardPort: UInt16?
 
+    @Flag(help: "Let the board listen on 0.0.0.0, so that a container can publish its port.")
+    var boardAllInterfaces = false
+
     @OptionGroup var options: OutputOptions
 
     @OptionGroup(title: "For a set of runs") var set: SetOptions
@@ -161,9 +164,20 @@ struct RunCommand: AsyncParsableCommand {
         if self.boardPort != nil, !self.board {
             throw ValidationError("--board-port needs --board")
         }
+        if self.boardAllInterfaces, !self.board {
+            throw ValidationError("--board-all-interfaces needs --board")
+        }
         if !self.existing.endpoints.isEmpty, let option = given.first(where: \.value) {
             throw ValidationError("\(option.key) cannot be combined with --endpoints")
         }
+    }
+
+    private func boardSocket(enterNetwork: () throws -> Void) throws -> BoardSocket? {
+        guard self.board else { return nil }
+        let address = BoardAddress(port: self.boardPort, hasAllInterfaces: self.boardAllInterfaces)
+        let socket = try BoardSocket(on: address, enterNetwork: enterNetwork)
+        if let sentence = address.note(flag: "--board-all-interfaces") { note(sentence) }
+        return socket
     }
 
     func run() async throws {
@@ -242,9 +256,7 @@ struct RunCommand: AsyncParsableCommand {
         guard self.existing.writeBudget == nil else {
             throw ValidationError("--write-budget requires --endpoints or an installed cluster")
         }
-        let socket =
-            try self.board
-            ? BoardSocket(port: self.boardPort ?? 0, enterNetwork: options.enterNetwork) : nil
+        let socket = try self.boardSocket(enterNetwork: options.enterNetwork)
         try options.enterNetwork()
         let plan = try RunPlan(options)
         Readers.endWhenGone()

@@ -1,0 +1,33 @@
+package import ClusterModel
+import Clusters
+import LabPlatform
+import Launchers
+
+extension Doctor {
+    /// Makes the checks of `tern up` for members on this machine, and starts nothing.
+    ///
+    /// `resolve` throws if one of the cluster's programs is missing.
+    package static func examineStart(resolve: () throws -> ResolvedCluster) -> [Finding] {
+        let cluster: ResolvedCluster
+        do {
+            cluster = try resolve()
+            try cluster.checkIsLaunchable()
+        } catch {
+            return [Finding("cluster", .fail, "cannot start here", advice: "\(error)")]
+        }
+        var findings: [Finding] = []
+        if let taken = cluster.takenPorts() {
+            let advice = "unless the cluster is already up, stop that process or change the ports"
+            findings.append(Finding("cluster", .warn, "\(taken)", advice: advice))
+        }
+        if cluster.needsHostNames, HostNames.areForbidden {
+            let remedy =
+                Confinement.isContainer
+                ? "allow the container to mount, under AppArmor with --security-opt apparmor=unconfined"
+                : "allow mount namespaces"
+            let advice = "if the system needs names, \(remedy)"
+            findings.append(Finding("host names", .warn, HostNames.absence, advice: advice))
+        }
+        return findings
+    }
+}
