@@ -1,63 +1,24 @@
 """An OCI image of ternd and ternctl with the libraries they load, laid out like the one of kubeadm's etcd pod."""
-import datetime
-import hashlib
-import json
 import os
 import pathlib
 import re
 
+import oci
 from files import Directory, File, Link, PackagingError, copy, gzipped, output, tar
 
-TYPE = "application/vnd.oci.image."
 AUTHORITIES = pathlib.Path("/usr/share/ca-certificates/mozilla")
 
 
 def archive(tree, programs, release):
-    """The image's layout as a tar archive; `manifest.json` is what `docker load` looks for."""
     # kubeadm compares tags as versions of etcd, and skips the upgrade to one that looks older.
     tag = re.search(r"^etcd Version: (\S+)", output(programs / "ternd", "--version"), re.MULTILINE)[1]
-    name, files = f"tern:{tag}", {}
-
-    def blob(kind, content):
-        digest = hashlib.sha256(content).hexdigest()
-        files[f"blobs/sha256/{digest}"] = File(content)
-        return {"mediaType": TYPE + kind, "digest": f"sha256:{digest}", "size": len(content)}
-
-    def path(descriptor):
-        return "blobs/" + descriptor["digest"].replace(":", "/")
-
-    plain = tar(root(tree, programs), release.time)
-    layer = blob("layer.v1.tar+gzip", gzipped(plain, 6))
-    platform = {"os": "linux", "architecture": release.architecture}
-    created = datetime.datetime.fromtimestamp(release.time, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-    config = blob("config.v1+json", encoded({
-        **platform,
-        "created": created,
-        "config": {
-            "Env": ["PATH=/usr/local/bin"],
-            "Cmd": ["/usr/local/bin/etcd"],
-            "WorkingDir": "/var/lib/etcd",
-            "ExposedPorts": {"2379/tcp": {}, "2380/tcp": {}},
-            "Labels": {"org.opencontainers.image.title": "tern", "org.opencontainers.image.version": release.version},
-        },
-        "rootfs": {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(plain).hexdigest()}"]},
-        "history": [{"created": created, "created_by": "scripts/package"}],
-    }))
-    manifest = blob("manifest.v1+json", encoded(
-        {"schemaVersion": 2, "mediaType": TYPE + "manifest.v1+json", "config": config, "layers": [layer]}))
-    names = {"org.opencontainers.image.ref.name": tag,
-             "io.containerd.image.name": f"docker.io/library/{name}"}
-    files["index.json"] = File(encoded({
-        "schemaVersion": 2, "mediaType": TYPE + "index.v1+json",
-        "manifests": [{**manifest, "platform": platform, "annotations": names}]}))
-    files["oci-layout"] = File(encoded({"imageLayoutVersion": "1.0.0"}))
-    tags = [name, f"tern:{release.version}"]
-    files["manifest.json"] = File(encoded([{"Config": path(config), "RepoTags": tags, "Layers": [path(layer)]}]))
-    return tar(files, release.time)
-
-
-def encoded(value):
-    return json.dumps(value, sort_keys=True, separators=(",", ":")).encode()
+    settings = {
+        "Env": ["PATH=/usr/local/bin"],
+        "Cmd": ["/usr/local/bin/etcd"],
+        "WorkingDir": "/var/lib/etcd",
+        "ExposedPorts": {"2379/tcp": {}, "2380/tcp": {}},
+    }
+    return oci.archive("tern", tag, [gzipped(tar(root(tree, programs), release.time), 6)], settings, release)
 
 
 def root(tree, programs):

@@ -42,7 +42,8 @@ def tree(programs, release):
 
 
 def below(prefix, directory):
-    return {f"{prefix}/{path.relative_to(directory)}": copy(path) for path in directory.rglob("*") if path.is_file()}
+    return {f"{prefix}/{path.relative_to(directory)}": copy(path, 0o755 if path.stat().st_mode & 0o100 else 0o644)
+            for path in directory.rglob("*") if path.is_file()}
 
 
 def services(program):

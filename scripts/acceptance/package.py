@@ -83,7 +83,7 @@ class Debian:
 
 def made(programs, out, umask, zone):
     environment = {**os.environ, "SOURCE_DATE_EPOCH": "1780000000", "TZ": zone}
-    run(ROOT / "scripts/package", "--programs", programs, "--out", out, env=environment, umask=umask)
+    run(ROOT / "scripts/package", "--no-lab-image", "--programs", programs, "--out", out, env=environment, umask=umask)
     return {path.name: path for path in out.iterdir()}
 
 
@@ -111,6 +111,7 @@ def try_archive(debian, archive):
     debian.offline(f"""
         mkdir /opt/archive; tar -xf /srv/{archive.name} -C /opt/archive --strip-components=1
         ln -s /opt/archive/bin/tern /usr/local/bin/linked
+        test -x /usr/share/doc/tern/examples/redis/server.sh
         diff -r /opt/archive/share/tern/clusters /usr/share/tern/clusters
         diff -r /opt/archive/share/doc/tern/licences /usr/share/doc/tern/licences
         cp /opt/archive/share/tern/clusters/{{one,archived}}.yaml""")
