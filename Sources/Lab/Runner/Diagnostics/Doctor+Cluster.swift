@@ -23,8 +23,8 @@ extension Doctor {
         if cluster.needsHostNames, HostNames.areForbidden {
             let remedy =
                 Confinement.isContainer
-                ? "allow the container to mount, under AppArmor with --security-opt apparmor=unconfined"
-                : "allow mount namespaces"
+                ? "start the container with --cap-add SYS_ADMIN, and under AppArmor with --security-opt apparmor=unconfined"
+                : "allow mount namespaces and sethostname"
             let advice = "if the system needs names, \(remedy)"
             findings.append(Finding("host names", .warn, HostNames.absence, advice: advice))
         }

@@ -9,7 +9,7 @@ import Platform
 /// The hub has a mount namespace of its own, in which a longer copy covers `/etc/hosts`.
 package struct HostNames: Sendable {
     package static let absence =
-        "the members have no host names, because this machine forbids mount namespaces or lacks /etc/hosts"
+        "the members have no host names, because this machine forbids mount namespaces or new host names, or lacks /etc/hosts"
 
     /// Holds the identity of a mount namespace that the lab has created; no other is ever changed.
     private static let variable = "TERN_HUB_MOUNTS"
@@ -29,9 +29,11 @@ package struct HostNames: Sendable {
         let unshare = ShellWord.line([
             NetworkTools.program("unshare"), "--mount", "--uts", "--propagation", "slave",
         ])
+        // Podman's seccomp profile allows the namespaces, but not a new host name.
+        let trial = "test -f \(Self.path) && { ! command -v hostname || hostname tern; }"
         let script = """
             unset \(Self.variable)
-            \(unshare) test -f \(Self.path) 2>/dev/null || exec "$@"
+            \(unshare) /bin/sh -c '\(trial)' >/dev/null 2>&1 || exec "$@"
             exec \(unshare) /bin/sh -c 'export \(Self.variable)="$(stat -L -c %i /proc/self/ns/mnt)"; exec "$@"' sh "$@"
             """
         return ["/bin/sh", "-c", script, "sh"]
