@@ -65,4 +65,31 @@ import Testing
         #expect(queue.take(at: 99)?.lateness == nil)
         #expect(queue.take(at: 130)?.lateness == 30)
     }
+
+    @Test(arguments: [(LinkCondition(latency: 1), 2), (LinkCondition(bytesPerSecond: 1), 0)])
+    func `only a drop for lack of memory is the lab's own`(
+        condition: LinkCondition,
+        losses: Int
+    ) throws {
+        var queue = try self.queue(condition)
+        let frame = try self.frame(payload: 100)
+        let results = (0..<32_770).map { _ in queue.append(frame, at: 0, jitter: 0) }
+        #expect(results.count { !$0 } == losses)
+    }
+
+    @Test(arguments: [(30, 20, 2_010), (30, 40, 30), (9, 5, 9)] as [(Int64, Int64, Int64)])
+    func `a relay that stays behind is late for all that time`(
+        wait: Int64,
+        interval: Int64,
+        delay: Int64
+    ) {
+        var lateness = RelayLateness()
+        let delays = (Int64(0)..<100).map {
+            lateness.delay(
+                afterWaiting: wait * Self.millisecond,
+                until: $0 * interval * Self.millisecond
+            )
+        }
+        #expect(delays.max() == delay * Self.millisecond)
+    }
 }

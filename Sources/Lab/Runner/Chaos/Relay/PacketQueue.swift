@@ -32,13 +32,18 @@ package struct PacketQueue {
     }
 
     /// Adds a packet, or drops it if the link's buffer is full.
-    package mutating func append(_ frame: RelayedFrame, at arrival: Int64, jitter: Double) {
+    ///
+    /// - Returns: False if the link had room for it, but the lab's memory did not.
+    @discardableResult
+    package mutating func append(_ frame: RelayedFrame, at arrival: Int64, jitter: Double) -> Bool {
         let length = self.condition.transmissionTime(of: frame.payloadBytes)
         let passage = max(self.busyUntil, arrival) + length
         let fits = length == 0 || passage - arrival <= Self.backlogMax(of: self.condition)
-        guard fits, self.entries.count < Self.countMax else { return }
+        guard fits else { return true }
+        guard self.entries.count < Self.countMax else { return false }
         self.busyUntil = passage
         self.entries.append(Entry(frame: frame, jitter: jitter, passage: passage))
+        return true
     }
 
     /// Applies a condition to the waiting packets too, so that a heal releases them.

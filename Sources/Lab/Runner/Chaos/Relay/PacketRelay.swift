@@ -22,8 +22,6 @@ final class PacketRelay: SocketUser {
 
     /// Leaves the thread to timers and other sockets during a flood.
     private static let framesPerTurn = 64
-    /// The harness delay for a packet that the relay has lost: TCP's shortest retransmission timeout.
-    private static let lossDelay: Int64 = 200_000_000
 
     nonisolated let network: ClusterNetwork
     private let fabric: LinkFabric
@@ -36,6 +34,7 @@ final class PacketRelay: SocketUser {
     private var ends: [String: LinkEnd] = [ClusterNetwork.hubAddress: .clients]
     /// By the addresses of their frames.
     private var lanes: [UInt64: Lane] = [:]
+    private var lateness = RelayLateness()
 
     init(_ network: ClusterNetwork, fabric: LinkFabric) {
         self.network = network
@@ -113,18 +112,32 @@ final class PacketRelay: SocketUser {
     func socketIsReady(_ events: SocketEvents) {
         // The interface was removed or shut down, and the error would be reported without end.
         guard events.isDisjoint(with: .over) else { return self.close() }
+        var lastLane: Lane?
         for _ in 0..<Self.framesPerTurn {
-            guard let (bytes, wait) = self.socket?.receive() else { return }
+            guard let (bytes, wait) = self.socket?.receive() else { break }
             guard let frame = RelayedFrame(bytes), let lane = self.lane(for: frame.addresses) else {
                 continue
             }
-            // This also covers the frames that a full ring has dropped meanwhile.
-            self.fabric.wasLate(by: wait, on: lane.state.link)
+            lastLane = lane
+            self.noteWait(wait, on: lane)
             lane.receivedPackets += 1
             let jitter = lane.state.condition.jitter > 0 ? lane.state.drawJitter() : 0
-            lane.queue.append(frame, at: MonotonicClock.now() - wait, jitter: jitter)
+            let hadRoom = lane.queue.append(frame, at: MonotonicClock.now() - wait, jitter: jitter)
+            if !hadRoom { self.noteLoss(on: lane) }
             self.deliver(lane)
         }
+        // The kernel does not name the links of the dropped frames.
+        guard let lastLane, let socket = self.socket else { return }
+        if socket.takeOverflow() { self.noteLoss(on: lastLane) }
+    }
+
+    private func noteWait(_ wait: Int64, on lane: Lane) {
+        let delay = self.lateness.delay(afterWaiting: wait, until: MonotonicClock.now())
+        self.fabric.wasLate(by: delay, on: lane.state.link)
+    }
+
+    private func noteLoss(on lane: Lane) {
+        self.fabric.wasLate(by: RelayLateness.lossDelay, on: lane.state.link)
     }
 
     /// Nil for a broadcast, which the bridge has delivered already.
@@ -150,8 +163,8 @@ final class PacketRelay: SocketUser {
     private func deliver(_ lane: Lane) {
         guard let socket = self.socket else { return }
         while let (frame, lateness) = lane.queue.take(at: MonotonicClock.now()) {
-            let penalty = socket.send(frame.bytes) ? 0 : Self.lossDelay
-            self.fabric.wasLate(by: lateness + penalty, on: lane.state.link)
+            self.noteWait(lateness, on: lane)
+            if !socket.send(frame.bytes) { self.noteLoss(on: lane) }
         }
         let due = lane.queue.nextDue
         guard due != lane.wake?.time else { return }

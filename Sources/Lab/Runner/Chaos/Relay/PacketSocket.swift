@@ -12,6 +12,7 @@ final class PacketSocket {
     /// From linux/if_packet.h, which Swift does not import.
     private enum Option: Int32 {
         case receiveRing = 5
+        case statistics = 6
         case version = 10
         case virtioHeader = 15
     }
@@ -91,6 +92,20 @@ final class PacketSocket {
         )
         let arrival = Double(word(at: 16)) + Double(word(at: 20)) / 1e9
         return (Array(bytes), max(0, Int64((MonotonicClock.wallSeconds() - arrival) * 1e9)))
+    }
+
+    /// Whether the kernel has dropped a frame for lack of a slot since the last call.
+    func takeOverflow() -> Bool {
+        var counts: (frames: UInt32, drops: UInt32) = (0, 0)
+        var size = socklen_t(MemoryLayout.size(ofValue: counts))
+        let status = getsockopt(
+            self.descriptor,
+            SOL_PACKET,
+            Option.statistics.rawValue,
+            &counts,
+            &size
+        )
+        return status == 0 && counts.drops > 0
     }
 
     /// Returns false if the kernel dropped the frame.
