@@ -26,6 +26,20 @@ struct ProgressChecker: Checker {
         } else if progress.survivors == nil {
             missing.append("the last writes could not be read back\(error)")
         }
+        missing += self.missingEvents(progress, in: history)
+        let alive = progress.leases.intersection(progress.survivors ?? [])
+        if !alive.isEmpty {
+            missing.append("\(Figures.quantity(alive.count, "abandoned lease")) did not expire")
+        }
+        guard missing.isEmpty else {
+            return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
+        }
+        return .met(self.evidence(of: progress, in: course, error: error))
+    }
+
+    /// The watches that are behind, and the members without one, in words.
+    private func missingEvents(_ progress: FinalProgress, in history: History) -> [String] {
+        var missing: [String] = []
         let silent = progress.watches.filter(\.isBehind)
         if !silent.isEmpty {
             let members = Set(
@@ -44,20 +58,22 @@ struct ProgressChecker: Checker {
         let unwatched = progress.writers.filter {
             !watched.contains(history.members.firstIndex(of: $0) ?? -1)
         }
-        if !history.watches.isEmpty, !plan.needsOnlyOne, !unwatched.isEmpty {
+        if !history.watches.isEmpty, !progress.plan.needsOnlyOne, !unwatched.isEmpty {
             missing.append("no watch stayed open through \(unwatched.joined(separator: ", "))")
         }
-        let alive = progress.leases.intersection(progress.survivors ?? [])
-        if !alive.isEmpty {
-            missing.append("\(Figures.quantity(alive.count, "abandoned lease")) did not expire")
-        }
-        guard missing.isEmpty else {
-            return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
-        }
+        return missing
+    }
+
+    private func evidence(
+        of progress: FinalProgress,
+        in course: RunCourse,
+        error: String
+    ) -> [Evidence] {
+        let history = course.history
         let apiservers = progress.writers.filter(course.setup.apiservers.contains)
         let server = apiservers.isEmpty ? "voter" : "apiserver"
         let writers = apiservers.isEmpty ? progress.writers : apiservers
-        var evidence = [Evidence(writers.count, plan.needsOnlyOne ? "endpoint" : server)]
+        var evidence = [Evidence(writers.count, progress.plan.needsOnlyOne ? "endpoint" : server)]
         if !history.watches.isEmpty {
             evidence.append(
                 Evidence(
@@ -77,6 +93,6 @@ struct ProgressChecker: Checker {
                 )
             )
         }
-        return .met(evidence)
+        return evidence
     }
 }

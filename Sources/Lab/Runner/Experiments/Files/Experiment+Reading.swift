@@ -135,77 +135,94 @@ extension Experiment {
     ) {
         // A length that was written and not understood holds nothing back.
         let isLengthKnown = value["duration"].map { $0.duration != nil } ?? true
+        let knownLength = isLengthKnown ? length : nil
         if let nemesis = value["nemesis"] {
             if value["schedule"] != nil {
                 problems.append(
                     nemesis.problem("an experiment has a schedule or a nemesis, not both")
                 )
             }
-            let count = problems.count
-            let drawing = ExperimentDescription.nemesis.read(
-                nemesis,
-                over: Nemesis(choices: []),
-                &problems
-            )
-            for case (.member(let name)?, let item) in zip(
-                drawing.targets ?? [],
-                nemesis["targets"]?.items ?? []
-            ) {
-                self.mentions.append(
-                    Mention(member: name, subject: "the nemesis", position: item.position)
-                )
-            }
-            if drawing.targets?.contains(nil) == false,
-                let choice = drawing.choices.first(where: {
-                    $0.weight > 0 && !$0.kind.suitsServices
-                })
-            {
-                problems.append(
-                    nemesis.problem(
-                        "\(choice.kind) hits only members; add members to the targets, or remove it"
-                    )
-                )
-            }
-            self.disturbance = .nemesis(drawing)
-            // Nor is it held to times that are wrong themselves.
-            let isUnderstood = isLengthKnown && problems.count == count
-            if isUnderstood, let problem = self.tooShort(for: drawing, length) {
-                problems.append(nemesis.problem(problem))
-            }
+            self.readNemesis(nemesis, length: knownLength, &problems)
         } else if value["schedule"]?.string != nil {
             self.disturbance = .assessment
         } else if let schedule = value["schedule"] {
-            var steps: [ScheduledFault] = []
-            var late: [YAMLValue] = []
-            for item in schedule.items {
-                guard var step = ScheduledFault(item, &problems) else { continue }
-                if step.fault.has(.changesVersion) {
-                    step.fault = step.fault.mappingPaths(self.path)
-                }
-                if let file = step.fault.restoredFile, file != Fault.latestBackup,
-                    !steps.contains(where: {
-                        $0.at <= step.at && $0.fault.backupFile == file
-                    })
-                {
-                    problems.append(
-                        item.problem(
-                            "a run can restore only its own backups; add \"backup \(file)\" above, at an earlier time"
-                        )
-                    )
-                }
-                if let problem = self.conditionProblem(of: step) {
-                    problems.append(item.problem(problem))
-                }
-                if isLengthKnown, step.at >= self.duration { late.append(item) }
-                steps.append(step)
-                self.mentions += Self.mentions(of: step.fault, at: item["fault"]?.position)
-            }
-            // The load's length is one setting, however many faults it is too short for.
-            if let first = late.first {
-                problems.append(first.problem(Self.tooLate(late.count, steps, length)))
-            }
-            self.disturbance = .schedule(FaultSchedule(steps))
+            self.readSchedule(schedule, length: knownLength, &problems)
         }
+    }
+
+    private mutating func readNemesis(
+        _ nemesis: YAMLValue,
+        length: String?,
+        _ problems: inout [YAMLProblem]
+    ) {
+        let count = problems.count
+        let drawing = ExperimentDescription.nemesis.read(
+            nemesis,
+            over: Nemesis(choices: []),
+            &problems
+        )
+        for case (.member(let name)?, let item) in zip(
+            drawing.targets ?? [],
+            nemesis["targets"]?.items ?? []
+        ) {
+            self.mentions.append(
+                Mention(member: name, subject: "the nemesis", position: item.position)
+            )
+        }
+        if drawing.targets?.contains(nil) == false,
+            let choice = drawing.choices.first(where: {
+                $0.weight > 0 && !$0.kind.suitsServices
+            })
+        {
+            problems.append(
+                nemesis.problem(
+                    "\(choice.kind) hits only members; add members to the targets, or remove it"
+                )
+            )
+        }
+        self.disturbance = .nemesis(drawing)
+        // Nor is it held to times that are wrong themselves.
+        let isUnderstood = problems.count == count
+        if isUnderstood, let length, let problem = self.tooShort(for: drawing, length) {
+            problems.append(nemesis.problem(problem))
+        }
+    }
+
+    private mutating func readSchedule(
+        _ schedule: YAMLValue,
+        length: String?,
+        _ problems: inout [YAMLProblem]
+    ) {
+        var steps: [ScheduledFault] = []
+        var late: [YAMLValue] = []
+        for item in schedule.items {
+            guard var step = ScheduledFault(item, &problems) else { continue }
+            if step.fault.has(.changesVersion) {
+                step.fault = step.fault.mappingPaths(self.path)
+            }
+            if let file = step.fault.restoredFile, file != Fault.latestBackup,
+                !steps.contains(where: {
+                    $0.at <= step.at && $0.fault.backupFile == file
+                })
+            {
+                problems.append(
+                    item.problem(
+                        "a run can restore only its own backups; add \"backup \(file)\" above, at an earlier time"
+                    )
+                )
+            }
+            if let problem = self.conditionProblem(of: step) {
+                problems.append(item.problem(problem))
+            }
+            if step.at >= self.duration { late.append(item) }
+            steps.append(step)
+            self.mentions += Self.mentions(of: step.fault, at: item["fault"]?.position)
+        }
+        // The load's length is one setting, however many faults it is too short for.
+        if let length, let first = late.first {
+            problems.append(first.problem(Self.tooLate(late.count, steps, length)))
+        }
+        self.disturbance = .schedule(FaultSchedule(steps))
     }
 
     private func conditionProblem(of step: ScheduledFault) -> String? {

@@ -60,6 +60,14 @@ extension OperationDriver {
         if let nested, kind.traits.contains(.swapsFiles) {
             return "the wal-dir of \(nested.name) is inside its data directory"
         }
+        return try await self.problemOfArguments(names, in: cluster)
+    }
+
+    /// The reason why the operation cannot take these members, or its file; also finds its store.
+    private func problemOfArguments(
+        _ names: [String],
+        in cluster: ResolvedCluster
+    ) async throws -> String? {
         let learner = names.first { cluster[$0]?.isLearner == true }
         switch self.operation {
         case .add:
