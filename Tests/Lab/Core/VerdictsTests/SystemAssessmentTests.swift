@@ -151,7 +151,13 @@ import Verdicts
     }
 
     @Test func `a slow disk is not blamed for other failures`() throws {
-        try self.expect(Run(failover: nil), .disk, .yes, "cause no timeouts")
+        try self.expect(Run(failover: nil), .disk, .yes, "cause no failed requests")
         try self.expect(Run(outage: 0..<500), .disk, .undecided, "without a fault")
+    }
+
+    @Test func `the answer on disks claims only what its steps show`() throws {
+        try self.expect(Run(), .disk, .yes, "stays slow for over 3.00 s")
+        try self.expect(Run(outage: 23_000..<24_500), .disk, .yes, "50.0% of requests fail")
+        try self.expect(Run(outage: 23_000..<24_500), .disk, .yes, "without a known leader")
     }
 }

@@ -222,7 +222,7 @@ import Verdicts
         #expect(report.assessment.review?.advice.map(\.kind) == [.quota])
     }
 
-    @Test func `the disk's limit is the first rung with timeouts`() throws {
+    @Test func `the disk's limit is the first rung with failures`() throws {
         var run = try self.run()
         for (index, time) in [Int64(100), 300, 900].enumerated() {
             let (fault, start) = ("slow-disk n3 \(time)ms", 5_000 + 4_000 * Int64(index))
@@ -237,12 +237,20 @@ import Verdicts
         let text = try self.answer(.disk, run.report(hang: 9_500..<10_500)).text
         #expect(
             text.contains(
-                "syncs of 100 ms do no harm; timeouts begin between 100 ms and 300 ms; there is no election up to 900 ms"
+                "of requests fail with syncs of 300 ms; there is no election up to 900 ms"
             )
+        )
+        #expect(text.contains("syncs of 100 ms cause neither"))
+        #expect(text.contains("300 ms but not of 900 ms, so the disk may not be the cause"))
+        var leaderless = run
+        leaderless.add(LeaderEvent(member: "", term: 2), at: 13_550)
+        leaderless.add(LeaderEvent(member: "n2", term: 3), at: 14_500)
+        #expect(
+            try self.answer(.disk, leaderless.report()).text.contains("first election is at 900 ms")
         )
         run.add(ContainerEvent(.livenessKill, of: "n3", value: 1), at: 9_500)
         let killed = try self.answer(.disk, run.report(hang: 9_500..<10_500)).text
-        #expect(killed.contains("n3 was killed") && !killed.contains("timeouts begin"))
+        #expect(killed.contains("n3 was killed") && !killed.contains("requests fail"))
     }
 
     @Test func `the time without a controller ends when another one takes over`() throws {

@@ -1,3 +1,5 @@
+import ClusterModel
+import Clusters
 import Experiments
 import Faults
 import RunSets
@@ -5,24 +7,28 @@ import TestSupport
 import Testing
 import Verdicts
 
-/// The experiments that a search draws for a system.
+/// The experiments that a search and an assessment plan for a system.
 @Suite struct SystemSearchTests {
+    private func file(promises: String, service: String) -> String {
+        """
+        apiVersion: tern/v1
+        kind: Cluster
+        name: toy
+        system:
+          name: toy
+          client: [cat]
+          promises: {\(promises)}
+          services: [{name: db, command: [cat], \(service)}]
+        """
+    }
+
     private func draws(
         promises: String = "",
         service: String = "",
         damagesDisks: Bool = false
     ) throws -> [Experiment] {
         let shell = try Shell()
-        let file = """
-            apiVersion: tern/v1
-            kind: Cluster
-            name: toy
-            system:
-              name: toy
-              client: [cat]
-              promises: {\(promises)}
-              services: [{name: db, command: [cat], \(service)}]
-            """
+        let file = self.file(promises: promises, service: service)
         try shell.write(file, to: "system.yaml")
         var space = try SearchSpace(cluster: shell.path("system.yaml"), store: nil)
         space.damagesDisks = damagesDisks
@@ -58,5 +64,16 @@ import Verdicts
     @Test(arguments: ["workloads: [watch]", "workloads: [register], linearizable: false"])
     func `a workload that cannot be checked is refused`(_ promises: String) {
         #expect(throws: UnfitExperiment.self) { try self.draws(promises: promises) }
+    }
+
+    @Test(arguments: [("", 4), ("role: [cat]", 8)])
+    func `each slow disk of an assessment outlasts a failover`(service: String, count: Int) throws {
+        let file = self.file(promises: "failoverTime: 40s", service: service)
+        let cluster = try ClusterSpec(parsing: file, file: "toy.yaml").resolve()
+        var experiment = try #require(self.draws().first)
+        experiment.disturbance = .assessment
+        _ = try experiment.script(on: cluster, .planned, seed: 1, skipsUnsupported: false)
+        let lengths = experiment.steps.filter { $0.fault.kind == .slowDisk }.compactMap(\.duration)
+        #expect(lengths.count { $0 >= 43_000_000_000 } == count)
     }
 }

@@ -231,57 +231,6 @@ extension ReviewEvidence {
             + " lose \(every) of writes, and more if backups are slow or fail."
     }
 
-    var diskDraft: AnswerDraft {
-        let hasFollowers = self.course.initialVoters.count > 1
-        var draft = AnswerDraft(
-            .disk,
-            needing: hasFollowers ? Self.diskTopics : [.leaderDisk, .allDisks]
-        )
-        let kills = self.trials(.leaderDisk, .followerDisk, .allDisks).compactMap { trial in
-            self.kill(in: trial).map {
-                "In the step \"\(trial.step.title)\", \($0), which hides the effect of the disk."
-            }
-        }
-        draft.doubts = [kills.first]
-        draft.figures = [
-            self.limits(of: self.trials(.leaderDisk), on: "the leader"),
-            self.limits(of: self.trials(.followerDisk), on: "a follower"),
-            self.limits(of: self.trials(.allDisks), on: "all members"),
-            "A request times out after \(SpanText.rounded(self.setup.clientTimeout)).",
-        ]
-        return draft
-    }
-
-    /// The lowest sync times of a ladder at which requests timed out, and at which the leader was replaced.
-    private func limits(of trials: [Trial], on role: String) -> String? {
-        let ladder = Array(trials.prefix { self.kill(in: $0) == nil })
-        func time(_ trial: Trial) -> String { SpanText.rounded(trial.step.syncTime ?? 0) }
-        guard let top = ladder.last else { return nil }
-        let timeouts = ladder.firstIndex {
-            $0.row.failedRequests.total.share >= Self.noticeableShare
-        }
-        let elections = ladder.firstIndex { $0.row.vacancy?.isSameTerm == false }
-        guard let first = [timeouts, elections].compactMap(\.self).min() else {
-            let harm = self.hasLeader ? "neither timeouts nor elections" : "no timeouts"
-            return "On \(role), syncs of \(time(top)) cause \(harm)."
-        }
-        func onset(_ index: Int) -> String {
-            index > 0
-                ? "between \(time(ladder[index - 1])) and \(time(ladder[index]))"
-                : "by \(time(ladder[0]))"
-        }
-        let noElection = self.hasLeader ? "there is no election up to \(time(top))" : nil
-        let parts = [
-            first > 0 ? "syncs of \(time(ladder[first - 1])) do no harm" : nil,
-            timeouts.map {
-                "timeouts \($0 == elections ? "and elections " : "")begin \(onset($0))"
-            },
-            elections.map { $0 == timeouts ? nil : "elections begin \(onset($0))" }
-                ?? noElection,
-        ].compactMap(\.self)
-        return "On \(role), \(parts.joined(separator: "; "))."
-    }
-
     var kubernetesDraft: AnswerDraft {
         var draft = AnswerDraft(.kubernetes, needing: [.member, .zone])
         guard !self.setup.apiservers.isEmpty else {

@@ -58,7 +58,8 @@ extension Experiment {
             if let sync = step.record.syncTime {
                 // Requests can queue for a while before the first one times out.
                 length = max(share, 6 * min(sync, election), timeout + 3 * second)
-                if sync >= election { length = max(length, failover) }
+                // Any sync time may cause a failover, whose time begins only with a late sync.
+                if failover > 0 { length = max(length, failover + sync / second * second) }
                 pause = max(share, 3 * min(sync, election))
             } else if [.member, .zone].contains(step.record.topic) {
                 length = max(failure, cluster.takeoverTime, cluster.rebalancingTime, failover)
