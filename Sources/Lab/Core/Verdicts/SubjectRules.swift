@@ -1,3 +1,4 @@
+import Faults
 package import Histories
 
 /// The rules by which verdicts, reports and searches differ between etcd's API and other systems.
@@ -7,6 +8,10 @@ package struct SubjectRules: Sendable {
     let review: any ReviewRules
     /// Whether a member may exit by design when it is cut off.
     let allowsSelfFencing: Bool
+    /// Whether the lab can tell a member's refusal to start from a crash after its start.
+    let knowsRefusals: Bool
+    /// The capabilities that no cluster of this kind has.
+    let missingCapabilities: Set<Capability>
     /// Whether the lab knows which failed requests an application sends on to another member.
     package let knowsClientRetries: Bool
     /// Whether the lab knows the releases under test, and their issues.
@@ -20,6 +25,8 @@ package struct SubjectRules: Sendable {
         defaultModel: EtcdModel(),
         review: EtcdReviewRules(),
         allowsSelfFencing: false,
+        knowsRefusals: true,
+        missingCapabilities: [.service],
         knowsClientRetries: true,
         knowsReleases: true,
         damagesFilesByDefault: true,
@@ -30,6 +37,8 @@ package struct SubjectRules: Sendable {
         defaultModel: RegisterModel(),
         review: SystemReviewRules(),
         allowsSelfFencing: true,
+        knowsRefusals: false,
+        missingCapabilities: [.etcdAPI, .builtInStore, .ownCertificates],
         knowsClientRetries: false,
         knowsReleases: false,
         damagesFilesByDefault: false,

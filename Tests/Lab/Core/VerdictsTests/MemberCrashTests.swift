@@ -15,16 +15,23 @@ import Verdicts
         _ life: ClosedRange<Int64>,
         under fault: String = "kill n2",
         beside events: [LabEvent] = [],
+        system: String? = nil,
+        keepsDamage: Bool = false,
         _ change: (inout MemberCrash) -> Void = { _ in }
     ) throws -> Judgement {
         let fault = try Fault(parsing: fault)
-        let record = FaultRecord(
+        var record = FaultRecord(
             id: 1,
             fault: fault,
             resolved: fault.namedMembers,
             requestedStart: 10 * Self.second,
             requestedEnd: 20 * Self.second
         )
+        if keepsDamage {
+            record.probes = [ProbeResult(phase: .during, name: "n1", passed: true)]
+            record.probes[0].mark = .keepsDamage
+            record.outcome = .effective
+        }
         var crash = MemberCrash(member: "n1")
         crash.startedAt = life.lowerBound * Self.second
         crash.wasReady = exit != .refusal
@@ -37,6 +44,7 @@ import Verdicts
         change(&crash)
         #expect(MemberCrash(crash.event(at: 0)) == crash)
         var history = History()
+        if let system { history.header = [.init("system", system)] }
         history.events =
             events + [
                 FaultStateEvent(record, origin: 0).event(at: 20 * Self.second),
@@ -159,5 +167,37 @@ import Verdicts
             beside: [crash.event(at: 11 * Self.second)]
         )
         #expect(([verdict.evidence] + verdict.remarks).joined().contains(#"panic: \u{1b}[2J"#))
+    }
+
+    @Test(arguments: ["corrupt n1 any", "empty-disk n1", "old-disk n1"], [Exit.error, .segfault])
+    func `one rule excuses the exits of a system's member after any damage`(
+        _ step: String,
+        _ exit: Exit
+    ) throws {
+        func violations(_ life: ClosedRange<Int64>, keepsDamage: Bool) throws -> Int {
+            try self.judge(exit, life, under: step, system: "toy", keepsDamage: keepsDamage).outcome
+                .violations.count
+        }
+        #expect(try violations(14...15, keepsDamage: false) == 0)
+        #expect(try violations(14...90, keepsDamage: true) == 0)
+        #expect(try violations(14...90, keepsDamage: false) == 1)
+        #expect(try violations(0...9, keepsDamage: true) == 1)
+    }
+
+    @Test(
+        arguments: [
+            ("replace n1", .error, 12...13, 0), ("replace n1", .segfault, 12...13, 1),
+            ("replace n1", .error, 12...21, 1), ("old-disk n1", .error, 0...11, 1),
+        ] as [(String, Exit, ClosedRange<Int64>, Int)]
+    )
+    func `only a new process of a system may refuse to join`(
+        _ step: String,
+        _ exit: Exit,
+        _ life: ClosedRange<Int64>,
+        _ count: Int
+    ) throws {
+        #expect(
+            try self.judge(exit, life, under: step, system: "toy").outcome.violations.count == count
+        )
     }
 }

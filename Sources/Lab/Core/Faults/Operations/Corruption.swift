@@ -79,22 +79,38 @@ extension FaultKind {
     }
 }
 
+extension FaultKind {
+    /// Whether a member returns on a damaged, an empty or an old disk.
+    package var damagesDisk: Bool {
+        !self.traits.isDisjoint(with: [.damagesFiles, .forgetsEntries])
+    }
+}
+
 extension [FaultRecord] {
-    /// Whether a member has files at this time that `corrupt` damaged, or is starting without its files.
+    /// Whether a member is on a disk that the lab has damaged, emptied or reverted.
     public func haveDamaged(_ member: String, at time: Int64) -> Bool {
-        let changes = self.filter { record in
-            let wipes =
-                [.remove, .replace, .restore, .emptyDisk].contains(record.fault.kind)
-                || record.fault.kind == .forceNewCluster && record.resolved.first != member
-            return (record.fault.kind == .corrupt || wipes && record.outcome == .effective)
-                && record.resolved.contains(member) && record.requestedStart <= time
-        }
-        guard let last = changes.max(by: { $0.id < $1.id }),
-            [.corrupt, .emptyDisk].contains(last.fault.kind)
-        else {
+        let changes = self.filter { $0.hasChangedDisk(of: member, by: time) }
+        guard let last = changes.max(by: { $0.id < $1.id }), last.fault.kind.damagesDisk else {
             return false
         }
-        return time <= last.end ?? time
-            || last.probes.contains { $0.mark == .keepsDamage }
+        return !last.hasEnded(before: time) || last.keepsDamage
+    }
+}
+
+extension FaultRecord {
+    fileprivate var keepsDamage: Bool { self.probes.contains { $0.mark == .keepsDamage } }
+
+    fileprivate func hasEnded(before time: Int64) -> Bool { self.end.map { $0 < time } ?? false }
+
+    fileprivate func hasChangedDisk(of member: String, by time: Int64) -> Bool {
+        guard self.resolved.contains(member), self.requestedStart <= time else { return false }
+        return switch self.fault.kind {
+        case .corrupt: true
+        // At first, the member goes on with its own files.
+        case .oldDisk: self.keepsDamage && self.hasEnded(before: time)
+        case .remove, .replace, .restore, .emptyDisk: self.outcome == .effective
+        case .forceNewCluster: self.outcome == .effective && self.resolved.first != member
+        default: false
+        }
     }
 }

@@ -172,9 +172,32 @@ struct CrashReview {
             return "it was ending after signal \(sent.signal)"
         }
         if faults.haveDamaged(crash.member, at: time) { return "the lab had damaged its files" }
-        return faults.first { Self.explains($0, crash, at: time, history) }.map {
-            "\"\($0.rowTitle)\" explains it"
+        let cause = faults.first {
+            Self.explains($0, crash, at: time, history)
+                || !history.subjectRules.knowsRefusals
+                    && Self.mayBeRefusal(crash, at: time, in: $0, faults)
         }
+        return cause.map { "\"\($0.rowTitle)\" explains it" }
+    }
+
+    /// Whether a process, even one that seemed ready, may have refused its disk or its place in the cluster.
+    ///
+    /// If the member never starts, the operation fails and says so.
+    private static func mayBeRefusal(
+        _ crash: MemberCrash,
+        at time: Int64,
+        in operation: FaultRecord,
+        _ faults: [FaultRecord]
+    ) -> Bool {
+        let end = operation.end ?? time
+        guard operation.isOperation, operation.resolved.contains(crash.member),
+            operation.requestedStart <= time, time <= end
+        else { return false }
+        // A replacement deletes the damaged files only after the removal.
+        if faults.haveDamaged(crash.member, at: operation.requestedStart - 1) { return true }
+        guard let start = crash.startedAt, start >= operation.requestedStart else { return false }
+        let isOrderly = !crash.isPanic && crash.fatalSignal == nil
+        return operation.fault.kind.damagesDisk || operation.fault.has(.rejoins) && isOrderly
     }
 
     /// A store may give up without a dependency, but may not panic.

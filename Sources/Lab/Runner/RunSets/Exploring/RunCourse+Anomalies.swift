@@ -24,6 +24,7 @@ extension RunCourse {
     var runtimeErrors: [(time: Int64, crash: MemberCrash)] {
         self.history.events(of: MemberCrash.self).filter { time, crash in
             crash.firstLine?.contains("runtime error") == true && crash.machineError == nil
+                && !self.faults.haveDamaged(crash.member, at: time)
                 && !self.faults.contains {
                     $0.requestedStart <= time && $0.resolved.contains(crash.member)
                         && ($0.fault.has(.damagesFiles)

@@ -116,10 +116,3 @@ extension SwarmDrawing {
         ).steps
     }
 }
-
-extension FaultKind {
-    /// Whether a member returns on a damaged, an empty or an old disk.
-    fileprivate var damagesDisk: Bool {
-        !self.traits.isDisjoint(with: [.damagesFiles, .forgetsEntries])
-    }
-}

@@ -83,7 +83,7 @@ struct FaultHealer: Sendable {
 
     /// Waits while the supervisor replaces a member that has crashed on damaged files.
     private func awaitReplacements() async throws {
-        guard self.session.script.schedule.steps.contains(where: { $0.fault.has(.damagesFiles) })
+        guard self.session.script.schedule.steps.contains(where: \.fault.kind.damagesDisk)
         else { return }
         try await pollUntil(within: ClusterAdmin.runLimit, every: .milliseconds(100)) {
             let (records, status) = (try await self.client.faults(), try await self.client.status())

@@ -36,8 +36,8 @@ protocol MemberProcedures: Sendable {
     func remove(_ member: ResolvedMember) async throws -> ProbeResult
     func replace(_ member: ResolvedMember, formerID: UInt64?) async throws -> ProbeResult
 
-    /// Whether a member runs on files that `corrupt` has damaged.
-    func isDamaged(_ member: ResolvedMember) async -> Bool
+    /// Nil if the member's disk is intact, or the member is known to have repaired it.
+    func diskDamage(of member: ResolvedMember) async -> DiskDamage?
     /// Chooses the damage to a stopped member, and prepares for it; nil if no such file holds data.
     func prepare(
         _ corruption: Corruption,

@@ -27,10 +27,15 @@ extension Supervisor {
             if group.roleSource == .client {
                 for member in members { try await launcher.roleClient(of: member) }
             }
-            try await self.start(
-                members.compactMap { cluster.group(of: $0)?.service },
-                on: launcher
-            )
+            do {
+                try await self.start(
+                    members.compactMap { cluster.group(of: $0)?.service },
+                    on: launcher
+                )
+            } catch let error as ControlError where cluster.pendingOperation != nil {
+                // The member may be removed already, or may need one that only the operation starts.
+                self.journal.write("\(error)")
+            }
             guard let first = members.first.flatMap(cluster.group(of:)),
                 let initialization = first.initialization, !initialization.isDone
             else { continue }

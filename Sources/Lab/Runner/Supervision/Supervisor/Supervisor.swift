@@ -85,6 +85,8 @@ actor Supervisor {
         }
         try await self.startSystem(of: cluster)
         try await self.startComponents(of: cluster)
+        let admin = ClusterAdmin(roster: self.roster, injector: self.faults, isOwnedByRun: false)
+        await admin.watchDamagedMembers()
         guard let pending = cluster.pendingOperation else {
             // The copies of a restore that was interrupted before it stopped any member.
             for path in cluster.localStorage where !cluster.hasForeignUnits {
@@ -93,7 +95,6 @@ actor Supervisor {
             return
         }
         self.journal.write("resuming \(pending.fault)")
-        let admin = ClusterAdmin(roster: self.roster, injector: self.faults, isOwnedByRun: false)
         self.resumption = Task { _ = try await admin.complete(pending) }
     }
 

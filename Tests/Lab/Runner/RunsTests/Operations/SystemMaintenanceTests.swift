@@ -1,3 +1,4 @@
+import ClusterModel
 import Platform
 import TestSupport
 import Testing
@@ -7,7 +8,7 @@ import Testing
     private static let cluster = """
         apiVersion: tern/v1
         kind: Cluster
-        name: toy
+        name: ops
         system:
           name: toy
           client: [cat]
@@ -27,16 +28,18 @@ import Testing
                 operations: {note: [sh, -c, 'echo {name} {leader} >note']}
         """
 
-    /// It refuses a damaged `checked`, and never reads `ticks`.
+    /// It refuses a damaged `checked`, never reads `ticks`, and exits when it finds `crash-NAME`.
     private static let server = """
         echo "$1" >"$TERN_MEMBER.version"
         echo "$TERN_MEMBER$TERN_JOINS" >>starts
+        crash=$PWD/crash-$TERN_MEMBER
+        [ ! -e "removed-$TERN_MEMBER" ] || exit 1
         cd "$TERN_DATA_DIR"
         [ -e checked ] || printf intact >checked
         [ "$(cat checked)" = intact ] || { echo bad checksum; exit 1; }
         echo tick >>ticks
         echo serving
-        while sleep 0.2; do echo tick >>ticks; done
+        while sleep 0.2; do echo tick >>ticks; ! rm "$crash" 2>/dev/null || exit 1; done
         """
 
     private static func start(_ cluster: String, in shell: Shell) async throws {
@@ -138,6 +141,51 @@ import Testing
             ] {
                 try await Self.expect(command, says: words, succeeds: succeeds, in: shell)
             }
+        }
+    }
+
+    @Test(arguments: ["empty-disk db2", "old-disk db2", "corrupt db2 --file ticks"])
+    func `a damaged member is replaced after an exit, also if the first attempt fails`(
+        _ step: String
+    ) async throws {
+        try await Shell.use { shell in
+            let cluster = Self.cluster.replacing(
+                "[sed, -i, '/{name}/d', members]",
+                with: "[sh, -c, 'touch tried; test -e allowed && sed -i /{name}/d members']"
+            )
+            try await Self.start(cluster, in: shell)
+            try await Self.expect(step, says: "started nevertheless", in: shell)
+            try shell.write("", to: "crash-db2")
+            try #require(try await eventually { Files.exists(shell.path("tried")) })
+            try #require(try await eventually { try shell.record().pendingOperation == nil })
+            try await shell.succeed("start", "db2")
+            try shell.write("", to: "allowed")
+            try shell.write("", to: "crash-db2")
+            #expect(
+                try await eventually {
+                    try Files.readText(shell.path("starts")).contains("db2true")
+                }
+            )
+        }
+    }
+
+    @Test
+    func `an interrupted removal is resumed without roles, although the member no longer starts`()
+        async throws
+    {
+        try await Shell.use { shell in
+            let cluster = Self.cluster.replacing("role:", with: "# role:")
+                .replacing("moveLeader:", with: "# moveLeader:")
+                .replacing("timeout: 5s", with: "timeout: 1m")
+                .replacing(
+                    "[sed, -i, '/{name}/d', members]",
+                    with:
+                        "[sh, -c, 'touch removed-{name} held-{name}; test ! -e hold-{name} && sed -i /{name}/d members']"
+                )
+            try await Self.start(cluster, in: shell)
+            try await shell.interrupt("remove db2", atStartOf: ["db2"])
+            try await shell.succeed("up", "toy.yaml")
+            #expect(try shell.record().members.map(\.name) == ["db1", "db3"])
         }
     }
 }

@@ -22,7 +22,8 @@ extension ClusterAdmin {
                     "\(name) has no snapshot file yet; write more, or lower the flag snapshot-count"
                 )
             }
-            guard member.name != name, await self.procedures.isDamaged(member) else { continue }
+            guard member.name != name, await self.procedures.diskDamage(of: member) == .corrupted
+            else { continue }
             let remedy = try await self.replacement(of: member.name)
             if self.isOwnedByRun {
                 // The lab cannot tell when an empty member has caught up, so two could lack data at once.
@@ -39,8 +40,8 @@ extension ClusterAdmin {
         }
     }
 
-    func isDamaged(_ member: ResolvedMember) async -> Bool {
-        MemberStorage(of: member, in: await self.roster.cluster).isDamaged
+    func diskDamage(of member: ResolvedMember) async -> DiskDamage? {
+        MemberStorage(of: member, in: await self.roster.cluster).isDamaged ? .corrupted : nil
     }
 
     func prepare(
@@ -126,39 +127,14 @@ extension ClusterAdmin {
         try await self.roster.cluster.quotable(LastWords.spoken(logAt: self.host.logPath(of: name)))
     }
 
-    /// Follows a member for as long as it has damaged files, which it may read much later.
-    func replaceAfterCrash(_ member: ResolvedMember, _ events: AsyncStream<MemberEvent>) async {
-        let name = member.name
-        var isExitRequested = false
-        for await event in events where event.member == name {
-            guard await self.procedures.isDamaged(member) else { return }
-            switch event.kind {
-            case .started: isExitRequested = false
-            case .killed, .stopping: isExitRequested = true
-            case .exited where !isExitRequested:
-                // A replacement that fails has a record of its own.
-                try? await self.retry("replace \(name)", within: Self.transferLimit) {
-                    () -> Void? in
-                    if await self.procedures.isDamaged(member) {
-                        try await self.injectReplacement(of: name)
-                    }
-                    return ()
-                }
-                // Further exits may be those of the replacement, which must not cause another.
-                return
-            default: break
-            }
-        }
-    }
-
     /// The step that rids a member of damaged files.
-    private func replacement(of name: String) async throws -> Fault {
+    func replacement(of name: String) async throws -> Fault {
         let replace = try Fault(words: ["replace", name])
         let obstacle = await self.roster.cluster.capabilities(.byHand).obstacle(to: replace)
         return obstacle == nil ? replace : try Fault(words: ["empty-disk", name])
     }
 
-    private func injectReplacement(of name: String) async throws {
+    func injectReplacement(of name: String) async throws {
         _ = try await self.injector.inject(self.replacement(of: name), seed: 0)
     }
 }

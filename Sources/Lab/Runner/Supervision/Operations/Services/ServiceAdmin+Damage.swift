@@ -15,7 +15,7 @@ extension ServiceAdmin {
         ServiceFiles(dataDirectory: member.dataDirectory)
     }
 
-    func isDamaged(_ member: ResolvedMember) -> Bool { self.files(of: member).isDamaged }
+    func diskDamage(of member: ResolvedMember) -> DiskDamage? { self.files(of: member).diskDamage }
 
     func prepare(
         _ corruption: Corruption,
@@ -73,7 +73,8 @@ extension ServiceAdmin {
     func startAfterDamage(_ member: ResolvedMember, formerID: UInt64?) async throws -> [ProbeResult]
     {
         let files = self.files(of: member)
-        let wasDamaged = files.isDamaged
+        let earlier = files.diskDamage
+        let events = self.admin.host.events()
         let detail: String
         if !files.hasIntactCopy {
             detail = "has its own files and \(try await self.recover(member))"
@@ -82,19 +83,17 @@ extension ServiceAdmin {
             detail = "\(refusal); it got its files back and \(try await self.recover(member))"
         } else {
             switch await self.admin.roster.cluster.pendingOperation?.fault.operation {
-            case .corrupt: try files.markDamaged()
-            case .emptyDisk: try files.markIntact()
-            default: break
+            case .emptyDisk: try files.mark(.empty)
+            // The copy of a corrupted disk is corrupted too.
+            case .oldDisk where earlier != .corrupted: try files.mark(.old)
+            default: try files.mark(.corrupted)
             }
-            if files.isDamaged, !wasDamaged {
-                let events = self.admin.host.events()
-                Task { await self.admin.replaceAfterCrash(member, events) }
-            }
+            if earlier == nil { Task { await self.admin.replaceAfterCrash(member, events) } }
             try files.removeIntactCopy()
             detail = "started nevertheless"
         }
         var result = ProbeResult.result(member.name, detail)
-        if files.isDamaged { result.mark = .keepsDamage }
+        if files.diskDamage != nil { result.mark = .keepsDamage }
         return [result]
     }
 

@@ -9,8 +9,8 @@ import Platform
 ///
 ///     tern-store           the member's own directory
 ///     tern-store+intact    its files from before the damage, until it has started
-///     tern-store+partial   an unfinished copy
-///     tern-store+damaged   a marker, while it runs on a damaged file
+///     tern-store+partial   an unfinished copy or deletion
+///     tern-store+damaged   the kind of damage that it runs on
 package struct ServiceFiles: Sendable {
     let root: String
 
@@ -19,20 +19,23 @@ package struct ServiceFiles: Sendable {
     }
 
     private var intact: String { "\(self.root)+intact" }
+    private var partial: String { "\(self.root)+partial" }
     private var marker: String { "\(self.root)+damaged" }
 
     var hasIntactCopy: Bool { Files.exists(self.intact) }
-    var isDamaged: Bool { Files.exists(self.marker) }
+    var diskDamage: DiskDamage? {
+        guard let text = try? Files.readText(self.marker) else { return nil }
+        return DiskDamage(rawValue: text) ?? .corrupted
+    }
 
-    func markDamaged() throws { try Files.writeAtomically([], to: self.marker) }
-    func markIntact() throws { try Files.remove(self.marker) }
+    func mark(_ damage: DiskDamage) throws {
+        try Files.writeAtomically(Array(damage.rawValue.utf8), to: self.marker)
+    }
 
     func copyAside() async throws {
-        let partial = "\(self.root)+partial"
-        try Files.remove(partial)
-        _ = try await LocalFiles().run("cp", ["-a", "--", self.root, partial])
         try self.removeIntactCopy()
-        try LocalFiles().move(partial, to: self.intact)
+        _ = try await LocalFiles().run("cp", ["-a", "--", self.root, self.partial])
+        try LocalFiles().move(self.partial, to: self.intact)
     }
 
     func moveAside() throws {
@@ -45,7 +48,13 @@ package struct ServiceFiles: Sendable {
         try LocalFiles().move(self.intact, to: self.root)
     }
 
-    func removeIntactCopy() throws { try Files.remove(self.intact) }
+    /// Renames the copy first, so that a resumed operation cannot restore half of it.
+    func removeIntactCopy() throws {
+        try Files.remove(self.partial)
+        guard self.hasIntactCopy else { return }
+        try LocalFiles().move(self.intact, to: self.partial)
+        try Files.remove(self.partial)
+    }
 
     /// The relative paths of the regular files, sorted.
     ///
