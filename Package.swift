@@ -546,7 +546,7 @@ let package = Package(
         tests(
             "Lab/Runner/ReportsTests",
             [
-                "Basics", "Checkers", "ClusterModel", "Faults", "Histories", "Reports",
+                "Basics", "Checkers", "ClusterModel", "Documents", "Faults", "Histories", "Reports",
                 "TerminalText", "Verdicts",
             ],
             exclude: ["Snapshots"]

@@ -1,9 +1,12 @@
 package import Faults
+import Histories
 
 /// The number of times that each kind of fault hit a member in each role.
 package struct FaultCoverage: Sendable {
     package enum Role: String, CaseIterable, Sendable {
         case leader, follower, learner
+        /// The only role in a cluster that reports none.
+        case member
     }
 
     package struct Row: Sendable, Equatable {
@@ -16,13 +19,14 @@ package struct FaultCoverage: Sendable {
     package let rows: [Row]
     /// The roles that the cluster had.
     package let roles: [Role]
-    /// The kinds that never took effect.
+    /// The kinds that suit this kind of cluster, and never took effect.
     package let unused: [FaultKind]
 
     package init(of course: RunCourse) {
         let timeline = course.timeline
         let members = timeline.members.map(\.name)
         let faults = course.faults.filter { $0.tookEffect && $0.effectiveStart != nil }
+        let hasRoles = !course.history.storeLacks(StoreFeature.leader.rawValue)
         var rows: [String: Row] = [:]
         for fault in faults {
             let verb = fault.fault.kind.rawValue
@@ -30,15 +34,27 @@ package struct FaultCoverage: Sendable {
             let name = fault.missedItsPoint ? verb : planned
             if fault.missedItsPoint, rows[planned] == nil { rows[planned] = Row(name: planned) }
             let roles = fault.hit.compactMap { Self.role(of: $0, under: fault, in: timeline) }
+                .map { hasRoles ? $0 : Role.member }
             for role in Role.allCases where roles.contains(role) {
                 rows[name, default: Row(name: name)].hits[role, default: 0] += 1
             }
         }
         self.rows = rows.values.sorted { $0.name < $1.name }
         let hasLearner = members.flatMap(timeline.roles).contains { $0.entry.isLearner }
-        self.roles = Role.allCases.filter { $0 != .learner || hasLearner }
+        let reported: [Role] = hasLearner ? [.leader, .follower, .learner] : [.leader, .follower]
+        self.roles = hasRoles ? reported : [.member]
         let used = Set(faults.map(\.fault.kind))
-        self.unused = FaultKind.allCases.filter { !used.contains($0) }
+        self.unused = FaultKind.allCases.filter {
+            !used.contains($0) && Self.applies($0, to: course.history)
+        }
+    }
+
+    private static func applies(_ kind: FaultKind, to history: History) -> Bool {
+        let rules = history.subjectRules
+        let anyService = PlannedService(name: "", operations: [])
+        let sample = rules.operatesByCommands ? anyService.sample(of: kind) : kind.sample
+        let needs = sample?.requirements(hasEtcdAPI: history.hasEtcdAPI) ?? []
+        return rules.missingCapabilities.isDisjoint(with: needs)
     }
 
     /// The role at the fault's request; nil for a client, and for a member that the fault adds.

@@ -63,4 +63,13 @@ import Testing
         #expect(faults.compactMap(capabilities.obstacle(to:)) == [])
         #expect(Set(faults.map(\.kind)).count == 10)
     }
+
+    @Test func `only the units of etcd's members refer to etcd`() throws {
+        let units = UnitRenderer(try self.cluster(maintenance: "timeout: 1s"), source: "toy.yaml")
+            .all()
+        let expected = (1...3).map { "tern-toy-n\($0).service" }
+        for words in ["etcd.io", "requires a quorum"] {
+            #expect(units.filter { $0.text.contains(words) }.map(\.name) == expected)
+        }
+    }
 }

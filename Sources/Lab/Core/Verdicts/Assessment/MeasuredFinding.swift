@@ -85,6 +85,7 @@ package struct MeasuredFinding: Sendable, Hashable {
     }
 
     private static func zones(_ course: RunCourse) -> [Self] {
+        guard course.timeline.hasQuorums else { return [] }
         let (voters, zones, critical) = (
             course.initialVoters, course.zoneVoters, course.criticalZones
         )

@@ -40,7 +40,7 @@ package struct RunTimeline: Sendable {
     /// Each begins a new epoch, in which terms start again.
     package var restores: [Int64] = []
     /// Whether the store is known to serve with a majority of its voters, and only then.
-    let hasQuorums: Bool
+    package let hasQuorums: Bool
     /// Nil if the history records no roster.
     private let roster: [String: [RoleSpan]]?
 

@@ -6,16 +6,11 @@ package enum UnitTemplates {
     /// `units/member.service.template`.
     package static let member = #"""
         # {{unit}}: rendered by `tern units render` from {{file}}; render it again instead of editing.
-        #
-        # With Type=notify a member counts as started only when it serves requests, which in a new cluster
-        # requires a quorum. Starting the members one at a time and waiting for each therefore blocks
-        # forever. TimeoutStartSec=0 lets a member wait for its peers. The command
-        #     systemctl start --no-block {{target}}
-        # starts the cluster without blocking.
+        {{start-note}}
         {{links}}
         [Unit]
         Description={{description}}
-        Documentation=https://etcd.io/docs/
+        {{documentation}}
         {{network}}
         PartOf={{target}}
         StartLimitIntervalSec={{start-limit-interval}}
@@ -51,13 +46,12 @@ package enum UnitTemplates {
     package static let target = #"""
         # {{unit}}: rendered by `tern units render` from {{file}}; render it again instead of editing.
         #
-        # Start it without blocking, because members become ready only once there is a quorum:
-        #     systemctl start --no-block {{unit}}
+        {{start-note}}
         # Each host needs only its own services installed: Wants= ignores missing units.
         [Unit]
         Description={{description}}
-        Documentation=https://etcd.io/docs/
-        # With default dependencies, a boot would wait for this target, and this target for a quorum.
+        {{documentation}}
+        # With default dependencies, a boot would wait for this target, and this target for {{awaited}}.
         DefaultDependencies=no
         Conflicts=shutdown.target
         Before=shutdown.target
@@ -73,7 +67,7 @@ package enum UnitTemplates {
         # {{unit}}: rendered by `tern units render` from {{file}}; render it again instead of editing.
         [Unit]
         Description={{description}}
-        Documentation=https://etcd.io/docs/
+        {{documentation}}
 
         [Slice]
         CPUAccounting=yes

@@ -40,6 +40,8 @@ package struct UnitRenderer: Sendable {
         let text = Self.fill(
             UnitTemplates.member,
             lines: [
+                "start-note": member.service == nil ? self.startNote : [],
+                "documentation": Self.documentation(of: [member]),
                 "links": self.linkNote(member),
                 "environment":
                     (self.identity(of: member) + self.cluster.variables(of: member)
@@ -115,12 +117,22 @@ package struct UnitRenderer: Sendable {
     private func target() -> Unit {
         var units = self.cluster.members.map(self.cluster.unitName(of:))
         if self.cluster.backups != nil { units.append(self.cluster.backupTimerName) }
+        let startNote = [
+            "# Start it without blocking, because members become ready only once there is a quorum:",
+            self.startCommand,
+        ]
+        let hasStore = !self.cluster.storeMembers.isEmpty
         let text = Self.fill(
             UnitTemplates.target,
-            lines: ["wants": units.map { "Wants=\($0)" }],
+            lines: [
+                "start-note": hasStore ? startNote : [],
+                "documentation": Self.documentation(of: self.cluster.members),
+                "wants": units.map { "Wants=\($0)" },
+            ],
             words: [
                 "unit": self.cluster.targetName,
                 "file": self.source,
+                "awaited": hasStore ? "a quorum" : "its members",
                 "wanted-by": self.isUser ? "default.target" : "multi-user.target",
                 "description": "all members of cluster \(self.cluster.name)",
             ]
@@ -131,7 +143,7 @@ package struct UnitRenderer: Sendable {
     private func slice() -> Unit {
         let text = Self.fill(
             UnitTemplates.slice,
-            lines: [:],
+            lines: ["documentation": Self.documentation(of: self.cluster.members)],
             words: [
                 "unit": self.cluster.sliceName,
                 "file": self.source,
@@ -156,6 +168,26 @@ package struct UnitRenderer: Sendable {
         return ([UnitText.listItem(self.cluster.executable(of: member))] + flags).joined(
             separator: " \\\n    "
         )
+    }
+
+    /// The lab knows no manual of a service.
+    private static func documentation(of members: [ResolvedMember]) -> [String] {
+        members.allSatisfy { $0.service == nil } ? ["Documentation=https://etcd.io/docs/"] : []
+    }
+
+    private var startCommand: String {
+        "#     systemctl start --no-block \(self.cluster.targetName)"
+    }
+
+    private var startNote: [String] {
+        [
+            "#",
+            "# With Type=notify a member counts as started only when it serves requests, which in a new cluster",
+            "# requires a quorum. Starting the members one at a time and waiting for each therefore blocks",
+            "# forever. TimeoutStartSec=0 lets a member wait for its peers. The command",
+            self.startCommand,
+            "# starts the cluster without blocking.",
+        ]
     }
 
     private func linkNote(_ member: ResolvedMember) -> [String] {

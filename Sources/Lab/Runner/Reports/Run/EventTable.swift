@@ -8,9 +8,6 @@ import Verdicts
 struct EventTable {
     /// The most events above the timeline.
     private static let rowsMax = 50
-    private static let timesCaption =
-        "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
-        + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
 
     private let report: RunReport
     /// These are read once, because a long run has thousands of rows.
@@ -32,7 +29,11 @@ struct EventTable {
         let source =
             self.report.judgement.course.setup.isBalanced
             ? "through the endpoint" : "of an application that has all endpoints"
-        return "\(Self.timesCaption) Failed requests are those \(source)."
+        let uncounted = " The time to a new leader leaves out time without a quorum."
+        return
+            "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
+            + " affected voters have caught up.\(self.report.timeline.hasQuorums ? uncounted : "")"
+            + " Failed requests are those \(source)."
     }
 
     var section: Section? {

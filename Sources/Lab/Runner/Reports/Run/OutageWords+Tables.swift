@@ -13,6 +13,7 @@ extension OutageWords {
         }
         let longest = max(1, times.compactMap(\.self).max() ?? 1)
         let hasCatchUps = self.hasCatchUps
+        let hasTerms = self.report.history.hasTerms
         let rows = outages.map { row -> [Cell] in
             let fault = self.report.faults[row.fault]
             let (effective, requested) = (
@@ -30,17 +31,22 @@ extension OutageWords {
                     notes: requested == effective ? [] : ["requested \(requested)"]
                 ), Cell(self.newLeader(row)),
             ]
-            return first + (hasCatchUps ? [Cell(self.catchUp(row))] : []) + [
+            let catchUp = hasCatchUps ? [Cell(self.catchUp(row))] : []
+            let terms = hasTerms ? [Cell("\(row.termsBurnt)", .num)] : []
+            let figures = [
                 self.cell(.write, row, longest), self.cell(.read, row, longest),
                 Cell(self.recovery(row), .nw),
-                Cell("\(row.termsBurnt)", .num),
-                Cell(errors[0], .long, .soft, notes: Array(errors.dropFirst())),
             ]
+            let last = Cell(errors[0], .long, .soft, notes: Array(errors.dropFirst()))
+            return first + catchUp + figures + terms + [last]
         }
+        let lastHeads = hasTerms ? ["New terms", "Errors"] : ["Errors"]
         let heads =
             ["#", self.report.outageSubject, "Effective", "New leader"]
             + (hasCatchUps ? ["Catch-up"] : [])
-            + ["Write outage", "Read outage", "Recovery", "New terms", "Errors"]
+            + ["Write outage", "Read outage", "Recovery"] + lastHeads
+        let uncounted =
+            self.report.timeline.hasQuorums ? "Time without a quorum counts against no limit. " : ""
         let catchUp =
             " Catch-up is the time from the end of the fault, or from a member's start in a cluster operation,"
             + " until the member has applied the leader's commit index."
@@ -50,7 +56,7 @@ extension OutageWords {
             lead:
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
                 + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
-                + "Time without a quorum counts against no limit. Recovery is the time from the end of the fault "
+                + uncounted + "Recovery is the time from the end of the fault "
                 + "until writes are acknowledged and every affected member has answered a request."
                 + (hasCatchUps ? catchUp : ""),
             .table(Table(heads: heads, rows: rows)),
@@ -98,19 +104,30 @@ extension OutageWords {
             let isWord = row.areOutagesCutShort || (downtime ?? outage)?.gap == 0
             return isWord ? self.gap(in: kind, of: row)[0] : self.length(downtime ?? outage)
         }
-        let first =
-            [title, self.newLeader(row)] + gaps + [row.recovery.map(OutageWords.time) ?? "-"]
+        let first = self.rows(
+            row,
+            title: title,
+            figures: gaps + [row.recovery.map(OutageWords.time) ?? "-"]
+        )
         let outages = [row.writeOutage, row.readOutage]
         if fault.isRestore {
-            return [first, ["… after the restore", ""] + outages.map(self.length) + [""]]
+            return first + [["… after the restore", ""] + outages.map(self.length) + [""]]
         }
         let parts = outages.map { $0?.withoutQuorum ?? 0 }
-        guard !row.areOutagesCutShort, parts != [0, 0] else { return [first] }
-        return [
-            first,
+        guard !row.areOutagesCutShort, parts != [0, 0] else { return first }
+        return first + [
             ["… without a quorum", self.uncounted(row)]
-                + parts.map { $0 == 0 ? "none" : self.span($0) } + [""],
+                + parts.map { $0 == 0 ? "none" : self.span($0) } + [""]
         ]
+    }
+
+    /// A range leaves no room for the leader's name, which then gets a row of its own.
+    private func rows(_ row: FaultOutage, title: String, figures: [String]) -> [[String]] {
+        guard let vacancy = row.vacancy, !vacancy.isExact, !row.isElectionCutShort,
+            let member = vacancy.newLeader, let term = vacancy.term
+        else { return [[title, self.newLeader(row)] + figures] }
+        let leader = self.leader(member, term: term, isSameTerm: vacancy.isSameTerm)
+        return [[title, vacancy.lengthText] + figures, ["… next leader", leader, "", "", ""]]
     }
 
     /// The part of an election that its time leaves out.

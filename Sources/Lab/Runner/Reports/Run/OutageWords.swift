@@ -42,11 +42,21 @@ package struct OutageWords {
                 self.report.judgement.course.elections.overlapping(outage.window).isEmpty
                     ? "still \(member)" : Self.otherCause
             }
-        case .lost(after: 0): "no quorum"
+        case .lost(after: 0) where self.report.timeline.hasQuorums: "no quorum"
         case .lost: "none elected"
+        case .changed(0, let member, let term) where self.report.timeline.hasQuorums:
+            "with the quorum (\(self.leader(member, term: term)))"
         case .changed(let after, let member, let term):
-            "\(after == 0 ? "with the quorum" : outage.vacancy?.lengthText ?? SpanText.rounded(after)) (\(member), term \(term))"
+            "\(outage.vacancy?.lengthText ?? SpanText.rounded(after)) (\(self.leader(member, term: term)))"
         }
+    }
+
+    /// A leader, with its term if the members report one.
+    func leader(_ member: String, term: Int64, isSameTerm: Bool = false) -> String {
+        guard self.report.history.hasTerms else {
+            return isSameTerm ? "\(member) returned" : member
+        }
+        return "\(member), \(isSameTerm ? "still " : "")term \(term)"
     }
 
     /// Whether the run has any time to catch up to show.

@@ -123,7 +123,7 @@ extension RunReport {
             "Coverage",
             lead:
                 "The faults that took effect, by the role of their members at the time of the request."
-                + " The operations compact, backup and add have no row.",
+                + " An operation that targets no current member has no row.",
             isOnlyInPage: true,
             .table(
                 Table(heads: ["Fault"] + coverage.roles.map { "On a \($0.rawValue)" }, rows: rows)

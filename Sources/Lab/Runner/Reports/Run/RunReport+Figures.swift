@@ -20,7 +20,12 @@ extension RunReport {
         let course = self.judgement.course
         let rows = elections.map { election in
             let leader = election.newLeader.map {
-                "\(election.lengthText) (\($0), \(election.isSameTerm ? "still " : "")term \(election.term ?? 0))"
+                let name = OutageWords(report: self).leader(
+                    $0,
+                    term: election.term ?? 0,
+                    isSameTerm: election.isSameTerm
+                )
+                return "\(election.lengthText) (\(name))"
             }
             return [self.start(of: election.time), election.oldLeader, leader ?? "none observed"]
                 + [course.writes, course.reads].map {

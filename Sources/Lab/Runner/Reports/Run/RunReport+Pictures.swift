@@ -30,19 +30,23 @@ extension RunReport {
             marks a restore</span>
             """
         let hasOperations = self.faults.contains(where: \.isOperation)
-        return "<div class=\"key\">\(Self.legend)\(hasOperations ? operations : "")</div>"
+        return "<div class=\"key\">\(self.colours)\(hasOperations ? operations : "")</div>"
             + "<p class=\"note\">Outages of writes and reads are marked, and ordinary pauses between requests are not.</p>"
     }
 
-    private static let legend = """
-        <span><i style="--c:var(--ok)"></i>acknowledged</span>
-        <span><i class="rimmed" style="--c:var(--fail)"></i>failed, down or unavailable</span>
-        <span><i style="--c:var(--info)"></i>unknown outcome, paused, starting, or no quorum</span>
-        <span><i style="--c:var(--bar)"></i>fault in effect; the bracket marks the requested \
-        interval</span>
-        <span><i class="thin" style="--c:var(--ok-line)"></i>acknowledged op/s</span>
-        <span><i class="thin" style="--c:var(--info-line)"></i>failed or unknown op/s</span>
-        """
+    private var colours: String {
+        let states =
+            self.timeline.hasQuorums ? "paused, starting, or no quorum" : "paused or starting"
+        return """
+            <span><i style="--c:var(--ok)"></i>acknowledged</span>
+            <span><i class="rimmed" style="--c:var(--fail)"></i>failed, down or unavailable</span>
+            <span><i style="--c:var(--info)"></i>unknown outcome, \(states)</span>
+            <span><i style="--c:var(--bar)"></i>fault in effect; the bracket marks the requested \
+            interval</span>
+            <span><i class="thin" style="--c:var(--ok-line)"></i>acknowledged op/s</span>
+            <span><i class="thin" style="--c:var(--info-line)"></i>failed or unknown op/s</span>
+            """
+    }
 
     var messagesSection: Section? {
         guard let scene = MessageScene(self) else { return nil }
@@ -175,9 +179,8 @@ extension RunReport {
                 Cell("\(operation.term)", .num),
             ]
         }
-        return Table(
-            heads: ["Witness", "Operation", "Route", "Called", "Request", "Response", "Term"],
-            rows: rows
-        )
+        let heads = ["Witness", "Operation", "Route", "Called", "Request", "Response", "Term"]
+        let omitted = self.history.hasTerms ? 0 : 1
+        return Table(heads: heads.dropLast(omitted), rows: rows.map { $0.dropLast(omitted) })
     }
 }

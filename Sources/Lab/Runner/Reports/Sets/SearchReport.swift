@@ -27,10 +27,11 @@ struct SearchReport: SetResult {
 
     var reasons: [String] {
         let known = self.findings.count { $0.issue != nil }
+        let labels = known > 0 ? ", \(known) labelled as a known issue" : ""
         let found =
             self.findings.isEmpty
             ? "The search has no finding."
-            : "The search has \(Figures.quantity(self.findings.count, "distinct finding")), \(known) labelled as a known issue."
+            : "The search has \(Figures.quantity(self.findings.count, "distinct finding"))\(labels)."
         let damaged = self.set.runs.count { $0.isDamagedByDesign == true }
         let ignored =
             "\(Figures.quantity(damaged, "run")) failed only after the lab had corrupted etcd's files, which is no finding."

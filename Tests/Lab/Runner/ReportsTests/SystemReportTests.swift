@@ -1,0 +1,61 @@
+import Documents
+import Faults
+import Histories
+import Reports
+import Testing
+import Verdicts
+
+/// The words and tables of a report on a cluster without a known quorum.
+@Suite struct SystemReportTests {
+    private func report(_ header: KeyValuePairs<String, String>) throws -> RunReport {
+        var run = AssessedRun(header)
+        try run.fault("pause n2", on: ["n2"], 1_000..<3_000)
+        return run.report()
+    }
+
+    @Test(arguments: [
+        ("system", "toy", false), ("lacks", "leader", false), ("cluster", "toy", true),
+    ])
+    func `a page speaks only of a known quorum`(key: String, value: String, isKnown: Bool) throws {
+        let page = try self.report([key: value, "zones": "n1=a n2=b n3=c"]).text(as: .html)
+        let mentions = page.split(separator: "\n").filter { $0.contains(" quorum") }
+        #expect(mentions.isEmpty != isKnown)
+    }
+
+    @Test func `the coverage has only possible kinds and known roles`() throws {
+        let kinds: [FaultKind] = [
+            .kill, .upgrade, .corrupt, .emptyDisk, .namedOperation, .defrag, .clock,
+        ]
+        let store = FaultCoverage(of: try self.report([:]).judgement.course)
+        #expect(kinds.filter { !store.unused.contains($0) } == [.emptyDisk, .namedOperation])
+        let system = FaultCoverage(
+            of: try self.report(["system": "toy", "lacks": "leader"]).judgement.course
+        )
+        #expect(kinds.filter { !system.unused.contains($0) } == [.defrag, .clock])
+        #expect(system.roles == [.member] && system.rows.map(\.hits) == [[.member: 1]])
+    }
+
+    @Test(arguments: [nil, 17780])
+    func `a search counts known issues only if it has one`(issue: Int?) {
+        var finding = SearchFinding(
+            symptom: "lost-write",
+            sentence: "",
+            foundAfter: 0,
+            directory: "a"
+        )
+        finding.issue = issue
+        var set = RunSet(experiment: "search", reproduce: "", planned: 0)
+        set.findings = [finding]
+        #expect(set.report.reasons[0].contains("known issue") == (issue != nil))
+    }
+
+    @Test(arguments: ["n2", "postgresql2"])
+    func `an election's range fits a terminal`(successor: String) throws {
+        var run = AssessedRun(["system": "toy"])
+        try run.fault("pause @leader", on: ["n1"], 2_000..<9_000)
+        run.add(LeaderEvent(member: successor, term: 3, lag: 2_000_000_000), at: 6_000)
+        let lines = run.report(hang: 2_000..<6_000).terminalSections(isBrief: true)[0].terminalLines
+        #expect(lines.contains { $0.contains("pause @leader → n1  2.00 s to 4.00 s") }, "\(lines)")
+        #expect(lines.allSatisfy { $0.count <= 80 } && lines.contains { $0.hasSuffix(successor) })
+    }
+}
