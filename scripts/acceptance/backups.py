@@ -196,10 +196,13 @@ def kills(trial: Trial) -> None:
 
 def full_disk(trial: Trial) -> None:
     """There is no room at all, room for a part of the snapshot, and room for the snapshot but not its record."""
+    # The snapshots of etcd's members differ in size.
+    command = trial.through(trial.endpoints[0])
+    require(trial.service(command) == "success", "a backup succeeds while there is room")
     filler = trial.disk / "filler"
     for room in (0, 8192, (trial.snapshots / "latest.db").stat().st_size):
         filler.write_bytes(bytes((shutil.disk_usage(trial.disk).free - room) // 4096 * 4096))
-        trial.expect_failure(trial.command, "No space left on device")
+        trial.expect_failure(command, "No space left on device")
         filler.unlink()
     trial.await_timer()
     trial.expect_tidy()
