@@ -77,7 +77,7 @@ class Machine:
         return reply["return"]
 
 
-def launch(machine: Machine, cpus: int) -> subprocess.Popen[bytes]:
+def launch(machine: Machine, cpus: int, counts_instructions: bool) -> subprocess.Popen[bytes]:
     base = virtual_machine_disk.built()
     machine.share.mkdir(parents=True, exist_ok=True)
     overlay = f"{base.name}.qcow2"
@@ -87,6 +87,7 @@ def launch(machine: Machine, cpus: int) -> subprocess.Popen[bytes]:
     return subprocess.Popen([
         "setpriv", "--pdeathsig", "TERM", "qemu-system-x86_64", "-nodefaults", "-no-reboot", "-pidfile", "pid",
         "-accel", "tcg", "-cpu", "Nehalem", "-smp", str(cpus), "-m", "4G",
+        *(["-icount", "shift=1"] if counts_instructions else []),
         "-display", "none", "-nic", "none", "-serial", "file:console.log", "-device", "virtio-rng-pci",
         "-kernel", base / "vmlinuz", "-initrd", base / "initrd.img", "-append", KERNEL_ARGUMENTS,
         "-drive", f"file={overlay},if=virtio,cache=unsafe",
@@ -112,13 +113,16 @@ def wait_for_boot(machine: Machine, qemu: subprocess.Popen[bytes]) -> None:
 
 
 @contextlib.contextmanager
-def booted(folder: pathlib.Path | None = None, cpus: int = 1) -> Iterator[Machine]:
-    """Boots a machine. Its disk is kept in the folder, or thrown away if there is none."""
+def booted(folder: pathlib.Path | None = None, cpus: int = 1, counts_instructions: bool = False) -> Iterator[Machine]:
+    """Boots a machine. Its disk is kept in the folder, or thrown away if there is none.
+
+    With `counts_instructions`, an instruction takes 2 ns on the guest's clock, however slow the emulation is.
+    """
     with tempfile.TemporaryDirectory(prefix="tern-vm-") as scratch:
         machine = Machine(folder or pathlib.Path(scratch))
         if is_running(machine):
             raise MachineError(f"a machine is already running in {machine.folder}")
-        qemu = launch(machine, cpus)
+        qemu = launch(machine, cpus, counts_instructions)
         try:
             wait_for_boot(machine, qemu)
             yield machine
