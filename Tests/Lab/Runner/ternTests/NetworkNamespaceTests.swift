@@ -134,7 +134,7 @@ import Testing
             for loss in 20 0% 100% 0.05% %; do exits 64 lossy n1 n2 $loss; shows 'lossy A B PERCENT'; done
             mkdir broken && printf '#!/bin/sh\necho denied >&2; exit 1' >broken/unshare && chmod +x broken/*
             PATH=$PWD/broken:$PATH exits 3 up lab.yaml
-            shows 'cannot be created .denied.; run'
+            shows 'cannot be created .denied.; (run|start the container)'
             """#
         )
     }
