@@ -55,10 +55,13 @@ struct AssessedRun {
     }
 
     /// The first server's client waits for one request throughout `hang`.
+    ///
+    /// Every third request in `scattered` is refused.
     func report(
         through servers: [String] = ["n1"],
         hang: Range<Int64> = 0..<0,
-        slow: Range<Int64> = 0..<0
+        slow: Range<Int64> = 0..<0,
+        scattered: Range<Int64> = 0..<0
     ) -> RunReport {
         var history = self.history
         let key = history.symbols.intern("a")
@@ -77,6 +80,9 @@ struct AssessedRun {
                 )
                 if hangs {
                     history.complete(id, outcome: .info, error: history.label(self.error), at: 0)
+                } else if scattered.contains(time), time.isMultiple(of: 300) {
+                    let refusal = history.label("no connection")
+                    history.complete(id, outcome: .fail, error: refusal, at: (time + 2) * 1_000_000)
                 } else {
                     revision += 1
                     history.complete(

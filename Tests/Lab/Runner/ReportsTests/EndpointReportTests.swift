@@ -1,0 +1,96 @@
+import ClusterModel
+import Histories
+import Reports
+import Testing
+import Verdicts
+
+/// The figures and the advice for the endpoint of a control plane.
+@Suite struct EndpointReportTests {
+    private static let fault: Range<Int64> = 1_000..<18_000
+
+    private func run(_ header: [String: String] = [:]) throws -> AssessedRun {
+        let usual = [
+            "apiservers": "api1 api2 api3", "components": "api1 api2 api3 endpoint",
+            "endpointCheck": "tcp", "endpointTiming": "2000 3 2", "topology": "stacked",
+        ]
+        var run = AssessedRun()
+        for (name, value) in usual.merging(header, uniquingKeysWith: { $1 }) {
+            run.set(name, value)
+        }
+        run.add(AssessedStep("pause n3", .member, "A follower hangs"), at: 0)
+        try run.fault("pause n3", on: ["n3"], Self.fault)
+        return run
+    }
+
+    @Test func `a third of the requests fail, which is no outage`() throws {
+        let report = try self.run().report(through: ["endpoint"], scattered: Self.fault)
+        let course = report.judgement.course
+        #expect(abs(course.outages[0].failedRequests.application.share - 0.33) < 0.02)
+        #expect(course.writes.outages.isEmpty)
+        #expect(report.text(as: .markdown).contains("28.0% of all requests failed"))
+        let answer = try #require(report.assessment.review?.answers.last)
+        #expect(answer.text.contains("TCP check took no apiserver out"))
+    }
+
+    @Test(
+        arguments: [
+            ([:], true), (["endpointCheck": "livez"], true), (["endpointCheck": "readyz"], false),
+            (["topology": "external"], false), (["endpointTiming": "10000 3 2"], false),
+        ] as [([String: String], Bool)]
+    )
+    func `another check is advised only where it would help`(
+        _ header: [String: String],
+        _ isAdvised: Bool
+    ) throws {
+        let report = try self.run(header).report(through: ["endpoint"], scattered: Self.fault)
+        #expect(report.assessment.review?.edits == (isAdvised ? [.setEndpointCheck(.readyz)] : []))
+    }
+
+    @Test func `a check that did no harm gets no advice`() throws {
+        var run = try self.run()
+        var reports = [
+            run.report(through: ["endpoint"]),
+            run.report(through: ["endpoint"], scattered: 1_000..<5_000),
+            run.report(through: ["endpoint"], hang: 7_000..<16_000),
+        ]
+        run.add(EndpointEvent(.down, of: "api3"), at: 15_000)
+        reports.append(run.report(through: ["endpoint"], scattered: 1_000..<15_000))
+        for report in reports { #expect(report.assessment.review?.edits == []) }
+    }
+
+    @Test func `a removal lasts until a check passes or HAProxy restarts`() throws {
+        var run = try self.run()
+        run.add(EndpointEvent(.up, of: "api1"), at: 500)
+        run.add(EndpointEvent(.down, of: "api3"), at: 4_000)
+        run.add(EndpointEvent(.up, of: "api3"), at: 5_000)
+        run.add(EndpointEvent(.down, of: "api3"), at: 6_000)
+        run.add(ComponentEvent(.restarted, of: "endpoint"), at: 7_000)
+        run.add(EndpointEvent(.down, of: "api3"), at: 8_000)
+        let report = run.report(through: ["endpoint"])
+        let times = try #require(report.assessment.endpoint).removals.map { removal in
+            [removal.start, removal.end].map { $0.map { $0 / 1_000_000 } }
+        }
+        #expect(times == [[nil, 500], [4_000, 5_000], [6_000, 7_000], [8_000, nil]])
+        #expect(report.text(as: .html).contains("TCP check took api3 out after 3.00 s."))
+    }
+
+    @Test func `a load on the members has no figure for the endpoint`() throws {
+        let report = try self.run(["apiservers": ""]).report(scattered: Self.fault)
+        #expect(try #require(report.assessment.endpoint).failedRequests == nil)
+        #expect(report.assessment.review?.edits == [])
+    }
+
+    @Test func `a change of state is read from HAProxy's log`() {
+        let down = EndpointEvent(
+            logLine:
+                "Server apiservers/api3 is DOWN, reason: Layer7 timeout, check duration: 2001ms. 2 active"
+                + " and 0 backup servers left. 41 sessions active, 0 requeued, 0 remaining in queue."
+        )
+        #expect(down?.fields.map(\.value) == ["api3", "down", "Layer7 timeout", "41"])
+        let up = EndpointEvent(
+            logLine: "[WARNING] (7) : Server apiservers/api1 is UP, reason: Layer4 check passed,"
+        )
+        #expect(up?.fields.map(\.value) == ["api1", "up", "Layer4 check passed"])
+        #expect(EndpointEvent(logLine: "connection start=1.5 server=api3 end=D-") == nil)
+    }
+}
