@@ -203,7 +203,7 @@ package struct ClusterUp: Sendable {
         for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
-        for sentence in cluster.differences { self.progress("note: \(sentence)") }
+        for difference in cluster.differences { self.progress("note: \(difference.sentence)") }
         try self.catalog.register(cluster.name, at: directory)
         if !Files.exists(directory.clusterPath) { try await cluster.seed(progress: self.progress) }
         try directory.prepare(cluster, source: self.request.source)
