@@ -92,6 +92,18 @@ private struct ScriptedMember {
         await member.launcher.end(isOrderly: false)
     }
 
+    @Test func `A failed probe leaves a process two seconds to end`() async throws {
+        let member = try await ScriptedMember("trap '' TERM; echo deaf; exec sleep 60")
+        try await member.launcher.start("n1")
+        #expect(try await member.logSays("deaf"))
+        let pid = try #require(try await member.launcher.snapshot(of: "n1").pid)
+        let start = ContinuousClock.now
+        #expect(await member.launcher.evict("n1", pid: pid, for: .probe(gracePeriod: .zero)))
+        #expect(try await member.logSays("deaf\ndeaf"))
+        #expect(ContinuousClock.now - start >= .seconds(2))
+        await member.launcher.end(isOrderly: false)
+    }
+
     @Test func `A held member stays down until it is started`() async throws {
         let member = try await ScriptedMember(
             "exec sleep 60",

@@ -81,6 +81,16 @@ import Verdicts
         #expect(self.advice(try self.run(header)) == kinds)
     }
 
+    @Test(arguments: [(3, []), (19, []), (20, [.startupProbe])] as [(Int64, [Advice.Kind])])
+    func `a kill before the start limit does not call for a longer limit`(
+        _ seconds: Int64,
+        _ kinds: [Advice.Kind]
+    ) throws {
+        var run = try self.run()
+        run.add(ContainerEvent(.startKill, of: "n1", value: seconds * 1_000_000_000), at: 600)
+        #expect(self.advice(run) == kinds)
+    }
+
     @Test(arguments: [
         (["alarms": "NOSPACE"], [Advice.Kind.alarm]), (["falseLearners": "1"], [.memberRecords]),
         (["members": "4", "unknownMembers": "1"], [.memberRecords]),

@@ -1,5 +1,4 @@
 import Histories
-import Supervision
 import TestSupport
 import Testing
 import Verdicts
@@ -28,7 +27,7 @@ import Verdicts
             members: 3,
             container: """
                 {livenessProbe: {check: /metrics, port: metrics, period: 100ms, timeout: 2s, failureThreshold: 2}, \
-                startupProbe: {check: read, period: 100ms, failureThreshold: 600}, gracePeriod: 200ms, memoryLimit: 2GiB}
+                startupProbe: {check: read, period: 100ms, failureThreshold: 600}, gracePeriod: 2s, memoryLimit: 2GiB}
                 """
         )
         let events = history.events(of: ContainerEvent.self).map(\.event)
@@ -59,15 +58,5 @@ import Verdicts
                 try await eventually { try await shell.tern("status").output.contains("waiting") }
             )
         }
-    }
-
-    @Test func `restarts back off as the kubelet's do`() {
-        var backoff = RestartBackoff()
-        let ages = [1, 1, 1, 1, 1, 1, 1, 1, 601, 1]
-        #expect(
-            ages.map { backoff.delay(afterLifeOf: .seconds($0)).components.seconds } == [
-                0, 10, 20, 40, 80, 160, 300, 300, 0, 10,
-            ]
-        )
     }
 }

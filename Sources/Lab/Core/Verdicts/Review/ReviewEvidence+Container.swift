@@ -135,9 +135,10 @@ extension ReviewEvidence {
     }
 
     private var startTime: Advice? {
-        let kills = self.startTimes(of: .startKill)
-        guard let limit = self.setup.startLimit,
-            let start = (self.startTimes(of: .answered) + kills).max(),
+        guard let limit = self.setup.startLimit else { return nil }
+        // An earlier kill counted the failures of processes that crashed, and says nothing about the limit.
+        let kills = self.startTimes(of: .startKill).filter { $0 >= limit }
+        guard let start = (self.startTimes(of: .answered) + kills).max(),
             !kills.isEmpty || 2 * start > limit
         else { return nil }
         let seconds = max(60, (4 * start + 999_999_999) / 1_000_000_000)

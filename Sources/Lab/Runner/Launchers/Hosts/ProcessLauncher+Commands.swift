@@ -81,29 +81,6 @@ extension ProcessLauncher {
         }
     }
 
-    /// Ends a process as the kubelet does, and restarts its member after `delay`.
-    ///
-    /// It gets SIGTERM, and SIGKILL after `grace`. A frozen process stays frozen meanwhile.
-    ///
-    /// - Returns: False if the process has ended or is being ended already.
-    package func evict(_ name: String, pid: Int32, grace: Duration, delay: Duration) -> Bool {
-        guard let managed = self.members[name], let child = managed.child, child.pid == pid,
-            managed.state != .stopping, !managed.isHeld, managed.evictionDelay == nil
-        else { return false }
-        self.members[name]?.evictionDelay = delay
-        if grace > .zero {
-            self.broadcast.send(MemberEvent(signal: SIGTERM, to: name, pid: pid))
-            child.signal(SIGTERM)
-        }
-        Task {
-            await pollUntil(within: grace) { child.exitStatus != nil }
-            guard child.exitStatus == nil else { return }
-            self.broadcast.send(MemberEvent(signal: SIGKILL, to: name, pid: pid))
-            managed.tree?.signal(SIGKILL)
-        }
-        return true
-    }
-
     /// Freezes a member's processes and returns when the kernel shows them all stopped.
     package func pause(_ name: String) async throws {
         try await self.settle(name)

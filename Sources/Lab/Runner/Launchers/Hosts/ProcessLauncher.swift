@@ -29,8 +29,9 @@ package actor ProcessLauncher {
         var forwardsLines = false
         /// A text that makes a line of a service an event.
         var announcement: String?
-        /// The delay of the restart after `evict`, which overrides the restart policy.
-        var evictionDelay: Duration?
+        /// Set by `evict`; it overrides the restart policy.
+        var eviction: Eviction?
+        var backoff = RestartBackoff()
         /// Whether any of its processes has been ready.
         var wasReady = false
         var state = MemberState.stopped
@@ -82,6 +83,7 @@ package actor ProcessLauncher {
     private var notifySockets: [String: NotifySocket] = [:]
     private let guardian: Guardian?
     private var isEnded = false
+    var hasBackoff = false
 
     /// A launcher without units.
     ///
@@ -249,7 +251,7 @@ extension ProcessLauncher {
         self.members[name]?.statusText = nil
         let logOffset = Files.size(managed.log.path)
         self.members[name]?.isSignalled = false
-        self.members[name]?.evictionDelay = nil
+        self.members[name]?.eviction = nil
         if let directory = managed.ownDirectory { try Files.makeDirectories(directory) }
         let output = try self.output(ofService: managed)
         let input = try output?.input ?? managed.log.openInput()
@@ -390,7 +392,7 @@ extension ProcessLauncher {
         if managed.state == .stopping {
             self.members[name]?.state = .stopped
         } else if managed.isHeld || self.isEnded
-            || managed.evictionDelay == nil && !managed.service.unit.restart.applies(to: exit)
+            || managed.eviction == nil && !managed.service.unit.restart.applies(to: exit)
         {
             self.members[name]?.state = exit.isClean ? .stopped : .failed
             self.tell(.failed, name, detail: managed.isHeld ? "held down" : exit.description)
@@ -401,7 +403,7 @@ extension ProcessLauncher {
 
     private func scheduleRestart(_ name: String, _ managed: Managed) {
         let unit = managed.service.unit
-        if let limit = unit.startLimit, managed.evictionDelay == nil {
+        if let limit = unit.startLimit, managed.eviction == nil {
             let window = MonotonicClock.now() - limit.interval.nanoseconds
             let recent = managed.recentStarts.filter { $0 > window }
             self.members[name]?.recentStarts = recent
@@ -414,9 +416,9 @@ extension ProcessLauncher {
         }
         self.members[name]?.state = .waiting
         self.tell(.waiting, name)
+        let delay = self.nextRestartDelay(of: name, managed)
         self.members[name]?.restarting = Task {
-            guard (try? await Task.sleep(for: managed.evictionDelay ?? unit.restartDelay)) != nil
-            else { return }
+            guard (try? await Task.sleep(for: delay)) != nil else { return }
             await self.restartAfterDelay(name)
         }
     }

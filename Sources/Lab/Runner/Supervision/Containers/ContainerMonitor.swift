@@ -34,7 +34,10 @@ actor ContainerMonitor {
     private let journal: SupervisorJournal
     private var isEnforcing = false
     private var watches: [String: Task<Void, Never>] = [:]
-    private var backoffs: [String: RestartBackoff] = [:]
+    /// The consecutive failures of each member's probes, which the kubelet counts across restarts.
+    private var failures: [String: [Container.Probe.Role: Int]] = [:]
+    /// The members whose next start is an automatic restart.
+    private var waiting: Set<String> = []
     private var peaks: [String: ContainerRecord] = [:]
     private var others: [ContainerRecord] = []
     /// The members whose current process has passed a probe.
@@ -54,13 +57,19 @@ actor ContainerMonitor {
         (self.others + self.peaks.values).sorted { $0.time < $1.time }
     }
 
-    func enforce() { self.isEnforcing = true }
+    func enforce() async {
+        await self.launcher.enableBackoff()
+        self.isEnforcing = true
+    }
 
     func take(_ event: MemberEvent) {
+        if event.kind == .waiting { self.waiting.insert(event.member) }
         guard event.kind == .started || event.kind == .exited else { return }
         self.watches.removeValue(forKey: event.member)?.cancel()
         self.started.remove(event.member)
         guard event.kind == .started, let pid = event.pid else { return }
+        let isRestart = self.waiting.remove(event.member) != nil
+        if !isRestart { self.failures[event.member] = nil }
         let life = Life(member: event.member, pid: pid)
         self.watches[event.member] = Task {
             await withDiscardingTaskGroup { group in
@@ -79,7 +88,7 @@ actor ContainerMonitor {
                 self.peaks[life.member] = Self.record(.peak, life, bytes)
             }
             if self.isEnforcing, bytes > limit {
-                return await self.kill(life, .memoryKill, bytes, grace: .zero)
+                return await self.kill(life, .memoryKill, bytes, for: .memoryLimit)
             }
             try await Task.sleep(for: Self.memoryInterval)
         }
@@ -107,17 +116,13 @@ actor ContainerMonitor {
     private func runProbes(on life: Life) async throws {
         for role in [Container.Probe.Role.startup, .liveness] {
             guard let probe = self.container[role],
-                try await self.fails(probe, on: life, endsAtSuccess: role == .startup)
+                try await self.fails(probe, as: role, on: life)
             else { continue }
             let age = life.age.nanoseconds
             let kind = await self.kindOfKill(by: probe, of: life)
             try Task.checkCancellation()
-            return await self.kill(
-                life,
-                kind,
-                age,
-                grace: probe.gracePeriod ?? self.container.gracePeriod
-            )
+            let gracePeriod = probe.gracePeriod ?? self.container.gracePeriod
+            return await self.kill(life, kind, age, for: .probe(gracePeriod: gracePeriod))
         }
     }
 
@@ -131,22 +136,26 @@ actor ContainerMonitor {
         return await probe.passes(on: life.member, self.clients.access) ? .startKill : .probeKill
     }
 
-    /// Repeats a probe until it reaches its failure threshold.
+    /// Repeats a probe until it reaches its failure threshold, or a startup probe until it passes.
+    ///
+    /// The kubelet's timer is not aligned with a start, so its checks come up to one period later than these.
     private func fails(
         _ probe: Container.Probe,
-        on life: Life,
-        endsAtSuccess: Bool
+        as role: Container.Probe.Role,
+        on life: Life
     ) async throws -> Bool {
         var due = max(.now, life.start + probe.initialDelay)
-        var failures = 0
+        var failures = self.failures[life.member]?[role] ?? 0
         while failures < probe.failureThreshold {
             try await Task.sleep(until: due)
             let hasPassed = await probe.passes(on: life.member, self.clients.access)
             try Task.checkCancellation()
-            if hasPassed, endsAtSuccess { return false }
             failures = hasPassed || !self.isEnforcing ? 0 : failures + 1
+            self.failures[life.member, default: [:]][role] = failures
+            if hasPassed, role == .startup { return false }
             due = max(.now, due + probe.period)
         }
+        self.failures[life.member]?[role] = nil
         return true
     }
 
@@ -154,14 +163,10 @@ actor ContainerMonitor {
         _ life: Life,
         _ kind: ContainerEvent.Kind,
         _ value: Int64,
-        grace: Duration
+        for eviction: Eviction
     ) async {
-        var backoff = self.backoffs[life.member] ?? RestartBackoff()
-        let delay = backoff.delay(afterLifeOf: life.age)
         let record = Self.record(kind, life, value)
-        guard await self.launcher.evict(life.member, pid: life.pid, grace: grace, delay: delay)
-        else { return }
-        self.backoffs[life.member] = backoff
+        guard await self.launcher.evict(life.member, pid: life.pid, for: eviction) else { return }
         self.keep(record)
         self.journal.write(
             "\(life.member) is killed \(record.event.cause ?? "")",
@@ -182,19 +187,5 @@ actor ContainerMonitor {
             time: MonotonicClock.now(),
             event: ContainerEvent(kind, of: life.member, value: value)
         )
-    }
-}
-
-/// The kubelet's CrashLoopBackOff: no delay at first, and then 10 s, doubling up to five minutes.
-package struct RestartBackoff {
-    private var next = Duration.zero
-
-    package init() {}
-
-    /// Ten minutes without a kill reset the delay.
-    package mutating func delay(afterLifeOf age: Duration) -> Duration {
-        let delay = age > .seconds(600) ? .zero : self.next
-        self.next = min(max(delay * 2, .seconds(10)), .seconds(300))
-        return delay
     }
 }
