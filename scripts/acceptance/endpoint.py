@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Compares the lab's figures for a control plane's endpoint with HAProxy's log and with a loop of kubectl.
 
-It runs the experiment `endpoint` with a TCP check and with /readyz, on etcd and on ternd, and prints the
-table of docs/lab/endpoint.md. All shares are of the requests that begin while n3 is isolated.
+It runs the experiment `endpoint` with a TCP check and with /readyz, on etcd and on ternd, and prints
+a table. All shares are of the requests that begin while n3 is isolated.
 """
 import argparse
 import dataclasses

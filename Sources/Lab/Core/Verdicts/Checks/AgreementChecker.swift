@@ -24,7 +24,9 @@ struct AgreementChecker: Checker {
         if let difference = Self.difference(in: course) {
             return .violated(difference.sentence, witness: difference.detail)
         }
-        let voters = course.history.events(of: ProgressEvent.self).last?.event.members.count ?? 1
+        let routes = course.history.events(of: ProgressEvent.self).last?.event.members ?? []
+        let areMembers = !routes.contains(where: course.setup.apiRoutes.contains)
+        let voters = areMembers ? routes.count : course.timeline.voters(at: course.duration).count
         guard let last = course.agreement, last.entries.count >= max(1, voters) else {
             return .undecided("The members' hashes could not be compared.")
         }

@@ -3,7 +3,9 @@ import Workloads
 import Basics
 import ClusterModel
 import Clusters
+import HTTP
 import LabPlatform
+import NIOCore
 import Supervision
 import TLS
 import Verdicts
@@ -71,6 +73,24 @@ struct APITarget: LoadTarget {
         }
         self.routes = endpoint == nil ? routes : routes.suffix(1)
         self.directRoutes = routes.dropLast(self.routes.count)
+    }
+
+    /// Records the backlog of the thread with the endpoint's TLS handshakes as a harness delay.
+    ///
+    /// On a starved machine, it makes requests time out that the cluster would have served.
+    func guarding(_ session: RunSession, _ load: () async throws -> Void) async throws {
+        guard let loop = self.clients.first(where: \.reconnects)?.connections.loop else {
+            return try await load()
+        }
+        let watching = Task {
+            while (try? await Task.sleep(for: .milliseconds(100))) != nil {
+                let due = session.recorder.clock.now
+                try? await loop.submit {}.get()
+                session.recorder.noteDelay(of: "the endpoint's clients", due: due)
+            }
+        }
+        defer { watching.cancel() }
+        try await load()
     }
 
     /// An apiserver that is still out would add to the cost of the next fault.
