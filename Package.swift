@@ -593,10 +593,10 @@ let package = Package(
             "Lab/Runner/RunsTests",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "EtcdAPI", "Experiments", "Faults", "Histories", "LabPlatform", "Launchers",
-                "Platform", "Reports", "Runs", "RunSets", "Simulator", "Supervision", "Tracing",
-                "Verdicts", "WorkloadMessages", "Workloads",
-            ]
+                "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabPlatform", "Launchers",
+                "Platform", "Reports", "Runs", "RunSets", "Simulator", "Supervision", "TLS",
+                "Tracing", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+            ] + nio
         ),
         tests(
             "Lab/SimulatorTests",

@@ -27,6 +27,7 @@ extension Expectations {
             words.append("convergesWithin=\(SpanText.print(limit))")
         }
         if self.serializableReadsMayBeStale { words.append("staleReads") }
+        if self.apiReads { words.append("apiReads") }
         if self.clockDriftMax > 0 { words.append("clockDrift=\(self.clockDriftMax)") }
         if self.agreement { words.append("agreement") }
         if self.progress { words.append("progress") }
@@ -65,6 +66,7 @@ extension Expectations {
             case "users": self.users = true
             case "exclusive": self.exclusive = true
             case "staleReads": self.serializableReadsMayBeStale = true
+            case "apiReads": self.apiReads = true
             case "agreement": self.agreement = true
             case "progress": self.progress = true
             default: return false

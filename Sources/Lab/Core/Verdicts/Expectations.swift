@@ -33,6 +33,8 @@ package struct Expectations: Sendable, Hashable {
 
     /// Whether serializable reads only have to agree with the store as it was at their revision.
     package var serializableReadsMayBeStale = false
+    /// Whether `linearizable` and `watch` include the pages, versions and bookmarks of the Kubernetes API.
+    package var apiReads = false
     /// By which share members' clocks may have run faster than the clients' one, from 0 to below 1.
     package var clockDriftMax = 0.0
     /// The fewest acknowledged operations that a verdict can rest on.

@@ -11,6 +11,7 @@ struct ExpectedErrors: Sendable {
         self.kinds = history.labels.map { text in
             if AccessChange.isAbsence(text) { return [.access] }
             if text == History.conflict { return [.transaction] }
+            if APIRefusal(rawValue: text) != nil { return [.transaction] }
             if text.hasPrefix(History.aborted) { return [.values] }
             if text.hasSuffix("session is expired") { return [.lock] }
             if text.hasSuffix("revision of auth store is old"), changesPermissions {

@@ -89,7 +89,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     public var reads: Reads
     /// Weights that replace the default ones, by action.
     public var weights: [Weight]
-    /// The most keys of one page of a list; only `kubernetes` paginates.
+    /// The most keys of one page of a list; only `kubernetes` and `api` paginate.
     public var pageSize: Int
     /// How many watches a client holds open, from 1; only `watch` has more than one.
     public var watchers: Int
@@ -176,7 +176,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
             case .users: UsersWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .transactions:
                 TransactionsWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
-            case .api: APIWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
+            case .api: APIWorkload.defaultWeights(beside: self.weights)
             case .lock: LockWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             }
         return (self.actions ?? defaults).map { entry in

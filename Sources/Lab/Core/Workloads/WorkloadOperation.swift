@@ -24,6 +24,7 @@ public struct WorkloadOperation: Hashable, Sendable {
     public var request: Request
     /// Who asks for a key-value request; nil for a client that may do everything.
     public var user: String?
+    package var apiRead: APIRead?
 
     public init(_ label: String, _ request: Request, as user: String? = nil) {
         self.label = label

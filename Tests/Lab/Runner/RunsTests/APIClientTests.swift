@@ -12,7 +12,7 @@ import Verdicts
     func `a run through an apiserver holds, and a stale object in it does not`() async throws {
         let shell = try Shell(
             experiment:
-                "workload: {kind: api, keys: 2}\nrate: 30\nclients: 4\nclientTimeout: 5s\nduration: 8s\n"
+                "workload: {kind: api, keys: 2, pageSize: 1}\nrate: 30\nclients: 4\nclientTimeout: 5s\nduration: 8s\n"
                 + "schedule: [{at: 3s, fault: kill @leader, for: 1s}]\nexpectations: {linearizable: true, watch: true}",
             cluster: "cluster.yaml"
         )
@@ -28,6 +28,9 @@ import Verdicts
                 && history.watchEvents.count > 10
         )
 
+        let held = try #require(Expectations.recorded(in: history)).expectations
+        #expect(held.apiReads && !history.events(of: APIReadEvent.self).isEmpty)
+
         let read = try #require(
             answered.last {
                 history.operationClass($0) == .read
@@ -36,6 +39,6 @@ import Verdicts
         )
         history.keyValues[history.results[read.results.lowerBound].keyValues.lowerBound]
             .modRevision -= 1
-        #expect(Judgement(of: history, held: .unspoken).status == .violated)
+        #expect(Judgement(of: history, held: held).status == .violated)
     }
 }

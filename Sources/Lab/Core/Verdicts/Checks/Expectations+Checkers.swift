@@ -7,9 +7,13 @@ extension Expectations {
     func results(of data: DataCheck, course: RunCourse) -> [ExpectationResult] {
         let checks = data.results
         let load = LoadTally(of: course.history)
+        let checksAPIReads = self.apiReads && self.linearizable
         var checkers: [(any Checker)?] = [
             self.checksOrder ? OrderChecker(data: data, load: load) : nil,
+            checksAPIReads ? PagedListChecker(checks: checks) : nil,
+            checksAPIReads ? ResourceVersionChecker(checks: checks) : nil,
             self.watch ? WatchChecker(report: checks.outcomes[.watch]) : nil,
+            self.apiReads && self.watch ? BookmarkChecker(report: checks.outcomes[.watch]) : nil,
             self.lease ? LeaseChecker(report: checks.outcomes[.lease], load: load) : nil,
             self.users ? PermissionChecker(report: checks.outcomes[.users]) : nil,
             self.lostAcks.map { LostWriteChecker(limit: $0, checks: checks, load: load) },

@@ -57,6 +57,8 @@ struct LoadTally {
         for operation in history.operations where operation.process < History.firstFinalReadProcess
         {
             guard !history.wasWithheld(operation) else { continue }
+            // These have their own counts, and an apiserver need not serve them.
+            guard !history.isReadAtResourceVersion(operation) else { continue }
             let isOK = operation.outcome == .ok
             let isTransaction = history.isValueTransaction(operation)
             let isRefused = expectedErrors.answers(operation) || history.isDenied(operation)

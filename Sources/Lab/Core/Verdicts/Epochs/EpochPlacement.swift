@@ -37,6 +37,8 @@ struct EpochPlacement: Sendable {
         for (id, operation) in history.operations.enumerated() where operation.outcome != .info {
             let last = epochs.index(at: operation.ret)
             let first = min(last, epochs.index(at: operation.call))
+            // An apiserver's cache may hold any earlier epoch.
+            if last > 0, history.isReadAtResourceVersion(operation) { continue }
             if first == last {
                 self.operations[id] = last
             } else if operation.outcome == .ok {
@@ -85,6 +87,9 @@ struct EpochPlacement: Sendable {
         func time(_ message: Int) -> Int64 { history.watchBatches[message].time }
         var rest = stream.messages.filter { history.watchBatches[$0].isEvidence }[...]
         var earliest = stream.opening.map { epochs.index(at: $0.time) } ?? .max
+        // A watch with bookmarks starts without a list, so the cache may hold any earlier epoch.
+        let wantsProgress = stream.opening?.wantsProgress ?? false
+        if earliest > 0, wantsProgress, history.usesKubernetesAPI { return }
         while let first = rest.first {
             let epoch = epochs.index(at: time(first))
             let group = rest.prefix { epochs.index(at: time($0)) == epoch }

@@ -54,6 +54,7 @@ struct EtcdModel: DataModel {
             )
             check = DataCheck(results: results)
         }
+        if expectations.apiReads { check.results.addAPIRules(for: course.history) }
         if check.results.outcomes[.lock] != nil { check.name = .lock }
         return check
     }

@@ -133,6 +133,8 @@ struct LoadRequests: Sendable {
                     let wait = self.wait(of: operation).clamped(to: Int64.min..<end)
                     weight = max(weight, min(weightMax, Int64(wait.count)))
                 }
+                // A healthy apiserver may delay such a read, and one without etcd may serve it.
+                if self.history.isReadAtResourceVersion(operation) { return nil }
                 // A request for a lock waits for other clients, and may time out in a healthy cluster.
                 let mayBlock = self.history.lockCall(of: operation)?.action.acquires ?? false
                 let isPending = operation.isOpen && operation.call > self.end - weightMax

@@ -340,7 +340,7 @@ package enum ExperimentDescription {
         keys.add(
             "pageSize",
             .integer(1...10_000),
-            "The maximum number of keys in a page of a list; kubernetes only. Default: 5.",
+            "The maximum number of keys in a page of a list with kubernetes, or in its first page with api. Default: 5.",
             read: { $0.pageSize = $1.integer ?? $0.pageSize },
             write: { .integer($0.pageSize) }
         )

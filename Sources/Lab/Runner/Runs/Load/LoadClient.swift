@@ -2,6 +2,7 @@ import EtcdAPI
 import EtcdClient
 import GRPCTransport
 import Histories
+import Verdicts
 import WorkloadMessages
 
 /// One client of the load: at most one operation open, always through the same member, from an
@@ -56,7 +57,19 @@ struct LoadClient: Sendable {
         if let slot = begun.cancel { self.watches.cancel(slot) }
         guard let id = begun.id else { return nil }
         return await self.ended(id) { () async throws(LoadConnection.Failure) in
-            if let request = begun.request {
+            if let read = begun.apiRead, case .range(let range)? = begun.request,
+                let gateway = self.store.gateway
+            {
+                let (response, event) = try await gateway.read(range, with: read, as: id)
+                let time = self.recorder.clock.now
+                if let event { self.recorder.record(event) }
+                self.recorder.answered(
+                    id,
+                    client: self.number,
+                    response: .range(response),
+                    at: time
+                )
+            } else if let request = begun.request {
                 let store = begun.user.flatMap { self.users[$0] } ?? self.store
                 let response = try await store.perform(request)
                 let time = self.recorder.clock.now

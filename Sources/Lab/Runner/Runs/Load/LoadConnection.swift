@@ -1,7 +1,7 @@
 import Workloads
-import EtcdAPI
+package import EtcdAPI
 import EtcdClient
-import Histories
+package import Histories
 import NIOCore
 import Verdicts
 package import WorkloadMessages
@@ -11,9 +11,9 @@ package import WorkloadMessages
 /// With a namespace it confines each request to it, or fails the request without sending it.
 package struct LoadConnection: Sendable {
     package struct Failure: Error {
-        var outcome: Outcome
+        package var outcome: Outcome
         /// The error as a history records it.
-        var label: String
+        package var label: String
         /// Nil if the request was not sent.
         var cause: EtcdClientError?
 
@@ -22,13 +22,13 @@ package struct LoadConnection: Sendable {
     }
 
     /// An open watch.
-    struct Watch: Sendable {
-        let created: WatchResponse
+    package struct Watch: Sendable {
+        package let created: WatchResponse
         let receive: @Sendable () async throws -> WatchResponse?
         /// A failure shows in the stream itself.
         let requestProgress: @Sendable () async -> Void
 
-        func next() async throws(Failure) -> WatchResponse? {
+        package func next() async throws(Failure) -> WatchResponse? {
             try await LoadConnection.sending(self.receive)
         }
     }

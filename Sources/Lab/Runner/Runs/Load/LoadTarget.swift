@@ -1,4 +1,5 @@
 import Histories
+import Verdicts
 import Workloads
 import WorkloadMessages
 import EtcdAPI
@@ -52,6 +53,12 @@ package struct LoadRoute: Sendable {
 /// A server in front of the members that takes the key-value requests and the watches.
 protocol LoadGateway: Sendable {
     func perform(_ request: LoadRequest) async throws(LoadConnection.Failure) -> LoadResponse
+    /// `id` is the operation's place in the history, which must also get the event.
+    func read(
+        _ range: RangeRequest,
+        with read: APIRead,
+        as id: OperationID
+    ) async throws(LoadConnection.Failure) -> (RangeResponse, APIReadEvent?)
     func watch(
         _ request: WatchCreateRequest
     ) async throws(LoadConnection.Failure) -> LoadConnection.Watch

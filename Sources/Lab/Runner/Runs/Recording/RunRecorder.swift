@@ -41,6 +41,7 @@ package final class RunRecorder: Sendable {
         var request: LoadRequest?
         /// Who makes that request; nil for the client that may do everything.
         var user: String?
+        var apiRead: APIRead?
         var values: ValueMessage?
         var lease: LeaseMessage?
         var access: AccessMessage?
@@ -394,7 +395,7 @@ extension RunRecorder {
 
 extension RunRecorder.Begun {
     fileprivate init(id: OperationID, _ operation: WorkloadOperation, symbols: SymbolTable) {
-        self.init(id: id, user: operation.user)
+        self.init(id: id, user: operation.user, apiRead: operation.apiRead)
         switch operation.request {
         case .transaction(let transaction, let isSerializable):
             self.request = LoadRequest(

@@ -1,5 +1,5 @@
 import Basics
-import EtcdAPI
+package import EtcdAPI
 import Foundation
 import HTTP
 import Histories
@@ -11,11 +11,22 @@ extension APIClient {
     private struct Change: Decodable {
         var type: String
         var object: APIObject
+
+        var isBookmark: Bool { self.type == "BOOKMARK" }
     }
 
+    /// An apiserver sends a bookmark once a minute, and about 2 s before the timeout of a watch.
+    private static let bookmarkQuery = "&allowWatchBookmarks=true&timeoutSeconds=4"
+    private static let restored = Failure(
+        outcome: .fail,
+        label: "bookmarks are not checked after a restore"
+    )
+
     /// Opens a watch; one without a start revision begins after a list.
-    func watch(_ request: WatchCreateRequest) async throws(Failure) -> LoadConnection.Watch {
+    package func watch(_ request: WatchCreateRequest) async throws(Failure) -> LoadConnection.Watch
+    {
         let (epoch, start) = self.revisions.with { ($0.epoch, $0.start) }
+        if request.progressNotify, epoch > 0 { throw Self.restored }
         let version =
             request.startRevision > 0
             ? request.startRevision - 1 : try await self.list("", epoch).header?.revision ?? 0
@@ -26,8 +37,9 @@ extension APIClient {
         let selector =
             request.rangeEnd.isEmpty
             ? "&fieldSelector=metadata.name%3D\(APIObject.name(of: request.key))" : ""
+        let bookmarks = request.progressNotify ? Self.bookmarkQuery : ""
         let lines = ResponseLines.stream(
-            "\(self.collection)?watch=true&resourceVersion=\(version)\(selector)",
+            "\(self.collection)?watch=true&resourceVersion=\(version)\(selector)\(bookmarks)",
             through: self
         )
         let head = Task { await lines.first { _ in true } }
@@ -45,8 +57,16 @@ extension APIClient {
         ) {
             var change = try await Self.nextChange(in: lines)
             // The API has no ranges of names.
-            while change.object.keyValue.key.lexicographicallyPrecedes(request.key) {
+            while !change.isBookmark,
+                change.object.keyValue.key.lexicographicallyPrecedes(request.key)
+            {
                 change = try await Self.nextChange(in: lines)
+            }
+            if request.progressNotify, self.revisions.with(\.epoch) > 0 { throw Self.restored }
+            if change.isBookmark {
+                let revision = change.object.revision
+                self.revisions.with { $0.bookmark = max($0.bookmark, revision) }
+                return WatchResponse(header: ResponseHeader(revision: revision))
             }
             self.revisions.learn(change.object, epoch: epoch)
             let object = change.object.keyValue

@@ -1,17 +1,17 @@
 import Verdicts
-import Basics
+package import Basics
 import EtcdAPI
 import Foundation
 import HTTP
 import Histories
 import NIOCore
 import NIOPosix
-import TLS
-import WorkloadMessages
+package import TLS
+package import WorkloadMessages
 
 /// Performs the requests of the workload `api` through one apiserver, and returns the responses in etcd's form.
-struct APIClient: Sendable {
-    typealias Failure = LoadConnection.Failure
+package struct APIClient: Sendable {
+    package typealias Failure = LoadConnection.Failure
 
     let namespace: String
 
@@ -27,15 +27,39 @@ struct APIClient: Sendable {
     /// The end of the current operation, which may take several requests.
     var deadline: ContinuousClock.Instant?
 
+    package init(
+        namespace: String,
+        url: MemberURL,
+        tls: TLSContext,
+        timeout: Duration,
+        revisions: APIRevisions
+    ) {
+        self.namespace = namespace
+        self.url = url
+        self.tls = tls
+        self.timeout = timeout
+        self.revisions = revisions
+    }
+
     var collection: String { "/api/v1/namespaces/\(self.namespace)/podtemplates" }
 
-    func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+    package func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+        let client = self.beginOperation()
+        defer { client.endOperation() }
+        return try await client.translate(request)
+    }
+
+    /// A client with the deadline and the connections of one operation.
+    func beginOperation() -> APIClient {
         var client = self
         client.deadline = .now + self.timeout
-        let own = self.reconnects ? IdleConnections(on: self.connections.loop) : nil
-        defer { own?.loop.execute { own?.close() } }
-        client.connections = own ?? self.connections
-        return try await client.translate(request)
+        if self.reconnects { client.connections = IdleConnections(on: self.connections.loop) }
+        return client
+    }
+
+    func endOperation() {
+        guard self.reconnects else { return }
+        self.connections.loop.execute { self.connections.close() }
     }
 
     private func translate(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
@@ -65,15 +89,29 @@ struct APIClient: Sendable {
     )
 
     func list(_ query: String, _ epoch: Int) async throws(Failure) -> RangeResponse {
-        let list = try await self.send("GET", self.collection + query, epoch: epoch)
-        return Self.response(
-            (list?.items ?? []).map(\.keyValue).sorted { $0.key.lexicographicallyPrecedes($1.key) },
-            at: list?.revision ?? 0
-        )
+        Self.response(ofPages: [try await self.page(query, epoch)])
     }
 
-    private func get(_ key: [UInt8], _ epoch: Int) async throws(Failure) -> RangeResponse {
+    func page(
+        _ query: String,
+        namesVersion: Bool = false,
+        _ epoch: Int
+    ) async throws(Failure) -> APIObject {
+        let path = self.collection + query
+        guard let page = try await self.send("GET", path, namesVersion: namesVersion, epoch: epoch)
+        else {
+            preconditionFailure("\(path) had neither a response nor an error")
+        }
+        return page
+    }
+
+    func get(_ key: [UInt8], _ epoch: Int) async throws(Failure) -> RangeResponse {
         let (name, floor) = (APIObject.name(of: key), self.revisions.with(\.newest))
+        let selector = "?fieldSelector=metadata.name%3D\(name)"
+        // A revision below a bookmark would contradict it, and only a list shows the true one.
+        guard floor >= self.revisions.with(\.bookmark) else {
+            return try await self.list(selector, epoch)
+        }
         if let object = try await self.send(
             "GET",
             "\(self.collection)/\(name)",
@@ -85,7 +123,7 @@ struct APIClient: Sendable {
         guard self.revisions.mayHaveDeleted(key, after: floor) else {
             return Self.response([], at: floor)
         }
-        return try await self.list("?fieldSelector=metadata.name%3D\(name)", epoch)
+        return try await self.list(selector, epoch)
     }
 
     /// After a conflict it reads the object, as the transaction's other branch does.
@@ -178,6 +216,7 @@ struct APIClient: Sendable {
         _ path: String,
         _ body: [String: Any]? = nil,
         nilFor answers: [Int] = [],
+        namesVersion: Bool = false,
         epoch: Int
     ) async throws(Failure) -> APIObject? {
         let response: HTTPResponse
@@ -205,6 +244,11 @@ struct APIClient: Sendable {
                 )
         }
         let object = try? JSONDecoder().decode(APIObject.self, from: Data(response.body))
+        if namesVersion,
+            let refusal = APIRefusal(status: response.status, message: object?.message ?? "")
+        {
+            throw Failure(outcome: .fail, label: refusal.rawValue)
+        }
         guard let object,
             response.status < 300 && object.revision > 0 || answers.contains(response.status)
         else {
@@ -219,8 +263,16 @@ struct APIClient: Sendable {
         return response.status < 300 ? object : nil
     }
 
-    private static func response(_ objects: [EtcdAPI.KeyValue], at revision: Int64) -> RangeResponse
-    {
+    /// The objects of all pages, at the revision of the first.
+    static func response(ofPages pages: [APIObject]) -> RangeResponse {
+        let objects = pages.flatMap { $0.items ?? [] }.map(\.keyValue)
+        return Self.response(
+            objects.sorted { $0.key.lexicographicallyPrecedes($1.key) },
+            at: pages.first?.revision ?? 0
+        )
+    }
+
+    static func response(_ objects: [EtcdAPI.KeyValue], at revision: Int64) -> RangeResponse {
         RangeResponse(
             header: ResponseHeader(revision: revision),
             kvs: objects,

@@ -9,12 +9,17 @@ struct APIObject: Decodable {
     struct Metadata: Decodable {
         var name: String?
         var resourceVersion: String?
+        var `continue`: String?
         var annotations: [String: String]?
     }
 
     var metadata: Metadata?
     var items: [APIObject]?
     var reason: String?
+    var message: String?
+
+    /// The token for the next page of a list; nil on the last.
+    var continueToken: String? { self.metadata?.continue.flatMap { $0.isEmpty ? nil : $0 } }
 
     var revision: Int64 { self.metadata?.resourceVersion.flatMap { Int64($0) } ?? 0 }
 

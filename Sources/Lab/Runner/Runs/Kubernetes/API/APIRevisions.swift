@@ -6,7 +6,7 @@ import Synchronization
 /// A GET shows only its object's `resourceVersion`. It read at that revision or later, and no earlier than the
 /// newest revision that any client had seen. The object is the same at the higher of the two, so that is recorded.
 /// For a missing object this holds unless a deletion may have come in between.
-final class APIRevisions: Sendable {
+package final class APIRevisions: Sendable {
     struct State {
         /// The number of restores so far.
         var epoch = 0
@@ -17,17 +17,25 @@ final class APIRevisions: Sendable {
         var deletions: [[UInt8]: (open: Int, revision: Int64)] = [:]
         /// The objects that were seen, without their values, by `resourceVersion`.
         var objects: [Int64: KeyValue] = [:]
+        /// The highest bookmark, which does not raise `newest` because a wrong one would falsify the GETs.
+        var bookmark: Int64 = 0
+        /// The first pages of the latest lists that had more than one.
+        var firstPages: [APIObject] = []
     }
 
     private let state = Mutex(State())
+
+    package init() {}
 
     func with<Result: Sendable>(_ body: (inout State) -> Result) -> Result {
         self.state.withLock { body(&$0) }
     }
 
-    func restore(at revision: Int64) {
+    package func restore(at revision: Int64) {
         self.with {
             ($0.epoch, $0.start, $0.newest) = ($0.epoch + 1, revision, revision)
+            $0.bookmark = 0
+            $0.firstPages = []
             $0.deletions = $0.deletions.mapValues { ($0.open, 0) }
         }
     }

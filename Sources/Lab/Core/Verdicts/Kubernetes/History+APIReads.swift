@@ -1,0 +1,33 @@
+package import Histories
+import Workloads
+
+/// The legal errors of a read that names a `resourceVersion` or a `continue` token.
+package enum APIRefusal: String, Sendable {
+    case expired = "HTTP 410 for an old resourceVersion"
+    case future = "HTTP 504 for a future resourceVersion"
+    /// The object may have been absent at an allowed version, and a 404 names none.
+    case absent = "HTTP 404 at an unknown resourceVersion"
+}
+
+extension History {
+    /// Whether the requests went to the Kubernetes API.
+    var usesKubernetesAPI: Bool {
+        self[.workload].flatMap(WorkloadOptions.Kind.init)?.needsAPIServers ?? false
+    }
+
+    /// Whether an apiserver may answer a request from an old cache, delay it or refuse it.
+    package func isReadAtResourceVersion(_ operation: Operation) -> Bool {
+        operation.isSerializable && self.usesKubernetesAPI
+    }
+
+    /// The paged lists and the reads at a `resourceVersion` whose responses are checked.
+    var apiReads: [APIReadEvent] {
+        let restore = self.events(of: RestoreEvent.self).first?.time ?? .max
+        return self.events(of: APIReadEvent.self).map(\.event).filter { read in
+            guard self.operations.indices.contains(read.operation) else { return false }
+            let operation = self.operations[read.operation]
+            return operation.outcome == .ok
+                && (!operation.isSerializable || operation.ret <= restore)
+        }
+    }
+}
