@@ -60,6 +60,11 @@ package enum FaultMechanism: Sendable {
 extension Fault {
     package func has(_ trait: FaultTrait) -> Bool { self.kind.traits.contains(trait) }
 
+    /// Whether its members go on running, but may answer late.
+    package var slowsMembers: Bool {
+        self.mechanism == .cpu || self.has(.stalls) && !self.has(.freezes)
+    }
+
     package var mechanism: FaultMechanism {
         self.endsAtSnapshot ? .snapshotIsolation : self.rules.mechanism
     }

@@ -72,9 +72,7 @@ struct SelfFencing {
             let fault = record.fault
             if let link = fault.link, !link.effect.blocks {
                 state.silent.formUnion(record.links)
-            } else if case .slow = fault.disk?.effect {
-                state.frozen.formUnion(record.resolved)
-            } else if fault.slowCPU != nil || fault.threadDelay != nil {
+            } else if fault.slowsMembers {
                 state.frozen.formUnion(record.resolved)
             }
         }
