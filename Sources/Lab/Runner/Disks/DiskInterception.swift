@@ -28,7 +28,9 @@ extension DiskInterception {
         _ plan: ProcessPlan,
         through tern: String
     ) async throws -> (ChildProcess, listener: Int32) {
-        guard let program = Executables.find(plan.executable) else {
+        // A relative path begins at the plan's directory, so only the child can check it.
+        let isPath = plan.executable.contains("/")
+        guard let program = isPath ? plan.executable : Executables.find(plan.executable) else {
             throw PlatformError("executing", plan.executable, code: ENOENT)
         }
         var ends: [Int32] = [-1, -1]

@@ -111,6 +111,15 @@ import Testing
         #expect(disk.untestedFiles.isEmpty != isKept)
     }
 
+    @Test func `a watched program may have a path relative to its directory`() async throws {
+        let scratch = try TemporaryDirectory()
+        let tern = try BuiltTool.path("tern")
+        let syncs = OutsideSyncs(root: scratch.path, markerDirectory: scratch.path, tern: tern)
+        let plan = ProcessPlan("./sh", ["-c", "exit 7"], workingDirectory: "/bin")
+        let child = try await OutsideSyncs.start(plan, watchedBy: syncs)
+        #expect(await child.wait() == .exited(7))
+    }
+
     @Test func `a power loss keeps what was synced, and a legal part of the rest`() async throws {
         let script = """
             log = make('log', b'a' * 4096)
