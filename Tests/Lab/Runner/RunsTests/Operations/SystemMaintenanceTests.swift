@@ -127,6 +127,30 @@ import Testing
         )
     }
 
+    @Test(arguments: ["empty-disk db1", "old-disk db1"])
+    func `a run damages no second member after an empty disk`(_ step: String) async throws {
+        let shell = try Shell()
+        try shell.write(try await shell.succeed("init", "--system").output, to: "toy.yaml")
+        let experiment = """
+            apiVersion: tern/v1
+            kind: Experiment
+            cluster: ./toy.yaml
+            rate: 20
+            duration: 3s
+            sequential: true
+            schedule:
+              - {at: 1s, fault: empty-disk db2}
+              - {at: 2s, fault: \(step)}
+            """
+        try shell.write(experiment, to: "try.yaml")
+        try await Self.expect(
+            "run try.yaml --seed 1",
+            says: "db2 may still lack data",
+            succeeds: false,
+            in: shell
+        )
+    }
+
     @Test func `only one member at a time runs on damaged files`() async throws {
         try await Shell.use { shell in
             try await Self.start(Self.cluster, in: shell)

@@ -22,14 +22,16 @@ extension ClusterAdmin {
                     "\(name) has no snapshot file yet; write more, or lower the flag snapshot-count"
                 )
             }
-            guard member.name != name, await self.procedures.diskDamage(of: member) == .corrupted
+            guard member.name != name, let damage = await self.procedures.diskDamage(of: member)
             else { continue }
+            // An operator can see whether a member has caught up on an empty or an old disk.
+            guard self.isOwnedByRun || damage == .corrupted else { continue }
             let remedy = try await self.replacement(of: member.name)
             if self.isOwnedByRun {
                 // The lab cannot tell when an empty member has caught up, so two could lack data at once.
                 guard remedy.has(.removesMember) else {
                     throw ControlError(
-                        "\(member.name) still has damaged files, and its replacement needs maintenance.add and maintenance.remove"
+                        "\(member.name) may still lack data, and its replacement needs maintenance.add and maintenance.remove"
                     )
                 }
                 try await self.injectReplacement(of: member.name)
