@@ -183,7 +183,13 @@ def main() -> int:
     arguments = parser.parse_args()
     names = [name for name in CHECKS if re.search(arguments.only, name)]
     if arguments.no_load:
+        if not arguments.machine:
+            parser.error("--no-load needs --machine, because a new disk has no images")
         names = [name for name in names if not name.endswith("-load")]
+    else:
+        # Otherwise a check would find no image, or one with older programs.
+        loads = {f"{CHECKS[name][0]}-load" for name in names}
+        names = [name for name in CHECKS if name in names or name in loads]
     if not names:
         parser.error("--only matches no check")
     with contextlib.ExitStack() as cleanup:
