@@ -147,6 +147,8 @@ struct BackupRotation: Sendable {
             case .unknown:
                 if series.pin(entry) {
                     Console.note("Warning: no key of \(path) is left, so that file will be kept")
+                } else {
+                    Console.note("Warning: no key of \(path) is left; copy that file to keep it")
                 }
             }
             return
