@@ -70,7 +70,7 @@ class Debian:
             cd /; rm -r "$HOME" """)
 
     def booted(self, script):
-        units = "ln -s /lib/systemd/system/ternd.service /lib/systemd/system/ternd@.service /run/systemd/system"
+        units = "ln -s /lib/systemd/system/ternd* /run/systemd/system"
         return run(ROOT / "scripts/with-systemd", "--root", self.path, *BARE, *SHELL,
                    f"{units}; systemctl daemon-reload; cd /\n{script}")
 
@@ -127,9 +127,10 @@ def try_lab(debian):
 
 
 def try_services(debian):
-    said = debian.offline("systemd-analyze verify --man=no ternd.service ternd@n1.service 2>&1")
+    said = debian.offline(
+        "systemd-analyze verify --man=no ternd.service ternd@n1.service ternd-backup.service ternd-backup.timer 2>&1")
     hold("systemd-analyze verify accepts the units", not said, said)
-    debian.offline("systemctl enable ternd ternd@n1")
+    debian.offline("systemctl enable ternd ternd@n1 ternd-backup.timer")
     debian.booted("""
         members="ternd@n1 ternd@n2 ternd@n3"
         pids() { systemctl show --value -p MainPID ternd $members; }
@@ -140,6 +141,8 @@ def try_services(debian):
         ternctl member list | grep mine
         ternctl put greeting hello
         ternctl --endpoints 127.0.0.1:12379 put greeting three
+        timeout 60 systemctl start ternd-backup.service
+        ternctl snapshot status /var/lib/tern-backup/snapshots/latest.db
         before=$(pids)
         dpkg --force-confold --force-unsafe-io -i /srv/next.deb | tee /run/said
         test "$(pids)" = "$before"
@@ -170,6 +173,7 @@ def try_removal(debian):
     # The lab's locks on ports are in /tmp.
     others = sorted(path for path in left if not path.startswith(("/var/lib/tern", "/tmp/")))
     hold("purging leaves the data and nothing else", not others and "/var/lib/tern/n1/member" in left, others)
+    hold("purging leaves the backups", any(path.startswith("/var/lib/tern-backup/snapshots/backup-") for path in left))
 
 
 def try_image(archive, scratch):
