@@ -88,7 +88,8 @@ import Verdicts
     ) throws {
         let run = try self.run(["backupPeriod": "600000000000"], restoring: revision)
         let text = try self.answer(.restore, run).text
-        #expect(text.contains("it lost \(loss). With a backup every 10m,"))
+        #expect(text.contains("With a backup every 10m, it can lose 10m of writes"))
+        #expect(text.contains("an extra backup just before, and lost \(loss)."))
         let plain = try self.answer(.restore, self.run(restoring: revision)).text
         #expect(plain.contains("It loses the writes since the backup."))
     }

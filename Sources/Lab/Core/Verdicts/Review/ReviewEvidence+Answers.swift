@@ -227,8 +227,9 @@ extension ReviewEvidence {
             lost = "\(SpanText.seconds(time)) s of writes (\(lost))"
         }
         let every = SpanText.whole(.nanoseconds(period))
-        return "From a fresh backup, it lost \(lost). With a backup every \(every), a restore can"
-            + " lose \(every) of writes, and more if backups are slow or fail."
+        // The measured loss depends on the pause between two steps, so the period comes first.
+        return "With a backup every \(every), it can lose \(every) of writes, and more if backups"
+            + " are slow or fail. This test took an extra backup just before, and lost \(lost)."
     }
 
     var kubernetesDraft: AnswerDraft {
