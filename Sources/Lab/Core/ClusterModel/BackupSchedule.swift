@@ -29,6 +29,17 @@ extension ResolvedCluster {
         self.backups != nil && self.backsUpLocally ? [self.backupDirectory] : []
     }
 
+    /// The action that `tern down -v` asks the user to confirm.
+    package var deletionText: String {
+        guard self.backsUpLocally else {
+            // The hosts also lose the backups of a timer that the cluster file no longer has.
+            return
+                "Delete these units, their data, and any backups in \(self.backupDirectory) on their hosts"
+        }
+        guard self.backups != nil else { return "Delete these units and their data" }
+        return "Delete these units, their data, and all backups in \(self.backupDirectory)"
+    }
+
     /// The directory of `ternctl snapshot rotate`.
     package var snapshotDirectory: String { "\(self.backupDirectory)/snapshots" }
     package var latestBackupPath: String { "\(self.snapshotDirectory)/latest.db" }

@@ -29,6 +29,8 @@ package struct ClusterDown: Sendable {
 
         /// Whether the cluster can be started again.
         var hasData = true
+        /// Whether the cluster has a backup timer.
+        var hasBackups = false
 
         init(name: String) {
             self.name = name
@@ -68,6 +70,7 @@ package struct ClusterDown: Sendable {
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
         var result = Result(name: name ?? "")
         result.hasData = !deletesData
+        result.hasBackups = cluster?.backups != nil
         if deletesData, cluster?.hasForeignUnits == true {
             throw ControlError(
                 "the lab does not delete the data of units that it did not render; forget the cluster"
@@ -278,6 +281,9 @@ package struct ClusterDown: Sendable {
         for path in cluster.localBackupStorage where Files.exists(path) {
             try Files.remove(path)
             result.add(.deleted, ["backups in \(path)"])
+        }
+        if cluster.backsUpLocally, Files.exists(cluster.backupDirectory) {
+            result.kept.append("backups of an earlier timer in \(cluster.backupDirectory)")
         }
         // The catalog's own data directory is deleted whole.
         let isOwn = self.catalog.owns(self.directory)

@@ -81,11 +81,12 @@ package enum ClusterText {
             let unfinished = result.unfinishedOperation.map {
                 ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
             }
+            let files = result.hasBackups ? "data and backups" : "data"
             let hint =
                 result.kept.isEmpty || !result.hasData
                 ? []
                 : [
-                    "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the data"
+                    "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the \(files)"
                 ]
             let heading = result.removed.isEmpty ? "is already down" : "is down"
             let lines = self.lines(of: result) + (unfinished ?? []) + hint

@@ -72,8 +72,9 @@ package struct InstalledUnits: Sendable {
         let hosts = try await self.onEachHost {
             (host: $0.shell.host, old: try await $0.deleteFiles())
         }
+        let files = self.cluster.backups == nil ? "data" : "data and backups"
         return (
-            hosts.compactMap(\.host).map { "data on \($0)" },
+            hosts.compactMap(\.host).map { "\(files) on \($0)" },
             hosts.flatMap { host, old in old.map { "old data in \(host ?? ""):\($0)" } }
         )
     }

@@ -49,6 +49,16 @@ import Testing
         #expect("\(error)".contains(reason))
     }
 
+    @Test(arguments: [
+        ("members: 1", "units and their data"),
+        ("members: 1\nbackups: {}", "all backups in /srv/50% $off/tern-backups"),
+        ("\(Self.remote)\nbackups: {}", "backups in /var/lib/tern-lab/lab/tern-backups"),
+        (Self.remote, "backups in /var/lib/tern-lab/lab/tern-backups"),
+    ])
+    func `the question before a deletion names the backups`(keys: String, words: String) throws {
+        #expect(try self.cluster(keys).deletionText.contains(words))
+    }
+
     @Test(arguments: ["backup @latest", "restore @latest"])
     func `the newest backup needs a timer on this machine`(words: String) throws {
         let fault = try Fault(parsing: words)

@@ -20,7 +20,7 @@ struct DownCommand: AsyncParsableCommand {
 
     @Flag(
         name: [.customShort("v"), .long],
-        help: "Also delete the data, logs and all other state."
+        help: "Also delete the data, backups, logs and other state."
     )
     var volumes = false
 
@@ -49,7 +49,7 @@ struct DownCommand: AsyncParsableCommand {
                 if let cluster = try? directory.cluster(), self.volumes, cluster.protectsData,
                     !cluster.hasForeignUnits
                 {
-                    try self.consent.value.require("Delete these units and their data", on: cluster)
+                    try self.consent.value.require(cluster.deletionText, on: cluster)
                 }
                 if !self.volumes { try self.consent.value.requireToStop(in: directory) }
                 let result = try await catalog.withLock(on: directory, progress: note) {
