@@ -49,6 +49,8 @@ public struct HistoryWriter: Sendable {
     public static let formatVersionWithValueSteps: Int64 = 8
     /// The version in which a control plane has an endpoint.
     public static let formatVersionWithEndpoint: Int64 = 9
+    /// The version with the pages, resource versions and bookmarks of the Kubernetes API.
+    private static let formatVersionWithAPIReads: Int64 = 9
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
     public static let formatVersionMax: Int64 = 9
 
@@ -69,6 +71,10 @@ public struct HistoryWriter: Sendable {
         }
         if fields.contains(where: { $0.name == HeaderKey.endpointCheck.rawValue }) {
             needed = Self.formatVersionWithEndpoint
+        }
+        let expected = fields.first { $0.name == HeaderKey.expected.rawValue }?.value ?? ""
+        if expected.split(separator: " ").contains(where: { $0 == "apiReads" }) {
+            needed = max(needed, Self.formatVersionWithAPIReads)
         }
         self.number("version", max(needed, versionMin))
         if hasForeignWrites { self.field(Self.foreignWrites) }
