@@ -301,7 +301,10 @@ let package = Package(
         ),
         edge(
             "Lab/Runner/Reports",
-            ["Basics", "Checkers", "Documents", "Faults", "Histories", "TerminalText", "Verdicts"]
+            [
+                "Basics", "Checkers", "ClusterModel", "Documents", "Faults", "Histories",
+                "TerminalText", "Verdicts",
+            ]
         ),
         edge(
             "Lab/Runner/Board",

@@ -154,7 +154,9 @@ package struct RunCourse: Sendable {
 
     /// The doubt that a long delay casts on the whole run.
     var longDelay: Undecided? {
-        guard let delay = self.delay, delay.isLong else { return nil }
+        let hidesFailures =
+            self.failedRequests.application.isUnknown || self.failedRequests.total.isUnknown
+        guard let delay = self.delay, delay.isLong || hidesFailures else { return nil }
         return Undecided(.harnessDelay, delay.sentence(on: self.clock))
     }
 

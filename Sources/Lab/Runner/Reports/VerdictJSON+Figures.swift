@@ -63,10 +63,12 @@ extension VerdictJSON {
     }
 
     static func fields(of count: RequestCount) -> [(String, JSONText)] {
-        [
+        var fields: [(String, JSONText)] = [
             ("requests", .integer(count.requests)), ("failed", .integer(count.failed)),
             ("time", .optional(count.time)), ("failedTime", .optional(count.failedTime)),
         ]
+        if let delay = count.harnessDelay { fields.append(("harnessDelay", .integer(delay))) }
+        return fields
     }
 
     private static func exit(_ exit: UnplannedExit) -> JSONText {

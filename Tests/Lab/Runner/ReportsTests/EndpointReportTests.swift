@@ -1,4 +1,5 @@
 import ClusterModel
+import Faults
 import Histories
 import Reports
 import Testing
@@ -44,6 +45,27 @@ import Verdicts
     ) throws {
         let report = try self.run(header).report(through: ["endpoint"], scattered: Self.fault)
         #expect(report.assessment.review?.edits == (isAdvised ? [.setEndpointCheck(.readyz)] : []))
+    }
+
+    @Test(
+        arguments: [(20, 9_000, false), (900, 9_000, true), (900, 950, false)]
+            as [(Int64, Int64, Bool)]
+    )
+    func `a long delay of the lab makes the failures of its time unknown`(
+        _ length: Int64,
+        _ end: Int64,
+        _ isUnknown: Bool
+    ) throws {
+        var run = try self.run()
+        run.add(
+            LabDelay(place: "the endpoint's clients", time: 0, length: length * 1_000_000),
+            at: end
+        )
+        let report = run.report(through: ["endpoint"], scattered: Self.fault)
+        let failures = report.judgement.course.outages[0].failedRequests
+        #expect(failures.application.text.contains("unknown") == isUnknown)
+        #expect(failures.total.isUnknown == isUnknown)
+        #expect(run.report(through: ["endpoint"]).assessment.endpoint?.failedRequests?.text == "0%")
     }
 
     @Test func `a check that did no harm gets no advice`() throws {

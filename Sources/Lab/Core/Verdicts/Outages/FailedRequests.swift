@@ -1,4 +1,5 @@
 import Checkers
+import Faults
 import Histories
 
 /// A number of requests, and how many of them failed or timed out.
@@ -8,6 +9,11 @@ package struct RequestCount: Sendable, Hashable, Codable {
     /// The sum of the requests' weights, in nanoseconds; see `LoadRequests.weighted`.
     package var time: Int64?
     package var failedTime: Int64?
+    /// The longest delay of the lab, if that may have caused the failures, in nanoseconds.
+    package var harnessDelay: Int64?
+
+    /// Whether `share` says nothing about the cluster.
+    package var isUnknown: Bool { self.harnessDelay != nil }
 
     /// The weighted share of the failed requests, from 0 to 1.
     package var share: Double {
@@ -21,6 +27,7 @@ package struct RequestCount: Sendable, Hashable, Codable {
     package var text: String {
         if self.requests == 0 { return "-" }
         if self.failed == 0 { return "0%" }
+        if self.isUnknown { return "an unknown share" }
         return self.share < 0.001 ? "under 0.1%" : "\(Figures.fixed(self.share * 100, 1))%"
     }
 }
@@ -32,6 +39,9 @@ extension Sequence<RequestCount> {
             sum.failed &+= count.failed
             sum.time = (sum.time ?? 0) &+ (count.time ?? 0)
             sum.failedTime = (sum.failedTime ?? 0) &+ (count.failedTime ?? 0)
+            if let delay = count.harnessDelay {
+                sum.harnessDelay = Swift.max(delay, sum.harnessDelay ?? 0)
+            }
         }
     }
 }
@@ -67,8 +77,16 @@ struct RequestIndex {
     private var calls: [String: (all: Calls, failed: Calls)] = [:]
     private let application: ApplicationView
     private let end: Int64
+    private let timeout: Int64
+    /// The delays of the lab that can make a request through a load balancer time out.
+    private let delays: [LabDelay]
 
     init(_ requests: LoadRequests) {
+        self.timeout = requests.timeout
+        // A request on a new connection waits for the lab about five times.
+        self.delays = requests.history.events(of: LabDelay.self).map(\.event).filter {
+            requests.isBalanced && ($0.isLong || $0.length > requests.timeout / 5)
+        }
         self.end = requests.workloadEnd ?? .max
         self.application = ApplicationView(requests)
         for (member, own) in requests.weighted(requests.sent.filter { !$0.isCanary }) {
@@ -83,6 +101,23 @@ struct RequestIndex {
 
     /// The application's share leaves out the times in `others`, which belong to other faults.
     func failures(calledIn time: Range<Int64>, less others: [Range<Int64>] = []) -> FailedRequests {
+        let counts = self.counts(calledIn: time, less: others)
+        let delays = self.delays.filter {
+            $0.time > time.lowerBound && $0.start &- self.timeout < min(time.upperBound, self.end)
+        }
+        func marked(_ count: RequestCount) -> RequestCount {
+            var count = count
+            if count.failed > 0 { count.harnessDelay = delays.map(\.length).max() }
+            return count
+        }
+        return FailedRequests(
+            members: counts.members.mapValues(marked),
+            application: marked(counts.application)
+        )
+    }
+
+    private func counts(calledIn time: Range<Int64>, less others: [Range<Int64>]) -> FailedRequests
+    {
         FailedRequests(
             members: self.calls.mapValues {
                 RequestCount(

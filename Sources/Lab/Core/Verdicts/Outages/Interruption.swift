@@ -73,7 +73,7 @@ extension RunCourse {
     var quorumDoubt: String? { self.availability == nil ? nil : Self.unknownQuorum }
 
     func harnessDoubt(during time: Range<Int64> = Int64.min..<Int64.max) -> String? {
-        if self.delay?.isLong == true { return "The lab itself was delayed." }
+        if self.longDelay != nil { return "The lab itself was delayed." }
         if self.faults.contains(where: {
             $0.earlyEnd != nil && $0.window(until: self.duration).overlaps(time)
         }) {

@@ -91,7 +91,8 @@ struct EndpointWords {
                 "Its \(check) took an apiserver out \(count).",
             ]
         }
-        let whole = "Through the endpoint, \(failures.text) of all requests failed."
+        let doubt = failures.isUnknown ? " The lab ran late enough to cause timeouts itself." : ""
+        let whole = "Through the endpoint, \(failures.text) of all requests failed.\(doubt)"
         let worst = self.report.clusterOutages.filter { $0.failedRequests.application.requests > 0 }
             .max { $0.failedRequests.application.failed < $1.failedRequests.application.failed }
         guard let worst else { return [whole] }

@@ -101,7 +101,7 @@ extension SetOverview.Measure {
         case .latencyP99: run.latency?["p99"].map { Double($0) }
         case .failedRequests:
             (run.applicationRequests ?? run.failedRequests).flatMap {
-                $0.requests > 0 ? $0.share * 1e6 : nil
+                $0.requests > 0 && !$0.isUnknown ? $0.share * 1e6 : nil
             }
         case .needlessElections: run.needlessElections.map { Double($0) * 1e6 }
         }

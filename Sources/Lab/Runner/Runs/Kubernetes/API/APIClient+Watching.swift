@@ -27,9 +27,11 @@ extension APIClient {
     {
         let (epoch, start) = self.revisions.with { ($0.epoch, $0.start) }
         if request.progressNotify, epoch > 0 { throw Self.restored }
+        let client = self.beginOperation()
+        defer { client.endOperation() }
         let version =
             request.startRevision > 0
-            ? request.startRevision - 1 : try await self.list("", epoch).header?.revision ?? 0
+            ? request.startRevision - 1 : try await client.list("", epoch).header?.revision ?? 0
         // Until a cache has relisted, it replays events that the restore has undone.
         guard version >= start else {
             throw Failure(outcome: .fail, label: "its list is older than a restore")

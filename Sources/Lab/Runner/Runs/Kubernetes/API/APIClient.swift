@@ -13,6 +13,11 @@ package import WorkloadMessages
 package struct APIClient: Sendable {
     package typealias Failure = LoadConnection.Failure
 
+    /// The threads of the clients that reconnect.
+    ///
+    /// On a busy machine, one cannot keep up with the TLS handshakes.
+    static let handshakeLoops = MultiThreadedEventLoopGroup(numberOfThreads: 4)
+
     let namespace: String
 
     let url: MemberURL
@@ -53,7 +58,7 @@ package struct APIClient: Sendable {
     func beginOperation() -> APIClient {
         var client = self
         client.deadline = .now + self.timeout
-        if self.reconnects { client.connections = IdleConnections(on: self.connections.loop) }
+        if self.reconnects { client.connections = IdleConnections(on: Self.handshakeLoops.next()) }
         return client
     }
 

@@ -6,6 +6,7 @@ import Clusters
 import HTTP
 import LabPlatform
 import NIOCore
+import NIOPosix
 import Supervision
 import TLS
 import Verdicts
@@ -75,21 +76,23 @@ struct APITarget: LoadTarget {
         self.directRoutes = routes.dropLast(self.routes.count)
     }
 
-    /// Records the backlog of the thread with the endpoint's TLS handshakes as a harness delay.
+    /// Records the backlog of the threads with the endpoint's TLS handshakes as a harness delay.
     ///
     /// On a starved machine, it makes requests time out that the cluster would have served.
     func guarding(_ session: RunSession, _ load: () async throws -> Void) async throws {
-        guard let loop = self.clients.first(where: \.reconnects)?.connections.loop else {
-            return try await load()
-        }
-        let watching = Task {
-            while (try? await Task.sleep(for: .milliseconds(100))) != nil {
-                let due = session.recorder.clock.now
-                try? await loop.submit {}.get()
-                session.recorder.noteDelay(of: "the endpoint's clients", due: due)
+        guard self.endpoint != nil else { return try await load() }
+        var monitors: [Task<Void, Never>] = []
+        for loop in APIClient.handshakeLoops.makeIterator() {
+            let monitor = Task {
+                while (try? await Task.sleep(for: .milliseconds(100))) != nil {
+                    let due = session.recorder.clock.now
+                    try? await loop.submit {}.get()
+                    session.recorder.noteDelay(of: "the endpoint's clients", due: due)
+                }
             }
+            monitors.append(monitor)
         }
-        defer { watching.cancel() }
+        defer { for monitor in monitors { monitor.cancel() } }
         try await load()
     }
 
