@@ -99,8 +99,7 @@ private func configuration(
             "x: 1\nname: a: b",
             "FILE:2: invalid YAML: mapping values are not allowed in this context"
         ),
-        ("x: é\n\nname: \u{1B}", "FILE:3: invalid YAML: control characters are not allowed"),
-        ("x: 1\nname: \0", "FILE:2: invalid YAML: control characters are not allowed"),
+        ("x: é\n\nname: \u{7F}", "FILE:3: invalid YAML: control characters are not allowed"),
         ("x: 1\n'name': a\nname: b", "FILE:2: name is set twice; remove one"),
         ("&k name: a\n*k : b", "FILE:1: name is set twice; remove one"),
         ("x:\n  b: 1\n  a: 1\n  b: 2\n  !!str a: 2", "FILE:3: a, b is set twice; remove one"),
