@@ -14,9 +14,9 @@ package struct RunCourse: Sendable {
     package let timeline: RunTimeline
     /// When the cluster had a quorum.
     package let majority: MajorityTime
-    package let writes: Acknowledgements
+    package private(set) var writes: Acknowledgements
     /// When linearizable reads were answered.
-    package let reads: Acknowledgements
+    package private(set) var reads: Acknowledgements
     /// What each fault cost, in the order of `faults`.
     package private(set) var outages: [FaultOutage] = []
     /// The times in which there may have been no leader, ascending; limits apply to these.
@@ -126,7 +126,35 @@ package struct RunCourse: Sendable {
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.program = program
         self.lateness = LabLateness(in: history)
-        if !faults.isEmpty { self.outages = OutageTable(of: self, index).rows() }
+        if !faults.isEmpty { self.tabulateOutages(index) }
+    }
+
+    /// An outage without another cause belongs to the fault in whose recovery it begins.
+    private mutating func tabulateOutages(_ requests: RequestIndex) {
+        self.outages = OutageTable(of: self, requests).rows()
+        let writes = self.recoveringFaults(in: self.writes)
+        let reads = self.recoveringFaults(in: self.reads)
+        guard !writes.isEmpty || !reads.isEmpty else { return }
+        for (outage, fault) in writes { self.writes.outages[outage].fault = fault }
+        for (outage, fault) in reads { self.reads.outages[outage].fault = fault }
+        self.outages = OutageTable(of: self, requests).rows()
+    }
+
+    /// The positions of the unexplained outages that begin in a recovery, and those of its fault.
+    private func recoveringFaults(in answers: Acknowledgements) -> [(outage: Int, fault: Int)] {
+        var found: [(outage: Int, fault: Int)] = []
+        for (index, outage) in answers.outages.enumerated() where outage.fault == nil {
+            guard self.vacancies.overlapping(outage.time).isEmpty else { continue }
+            let start = outage.time.lowerBound
+            let cause = self.outages.last { row in
+                guard let healed = self.faults[row.fault].end, let recovery = row.recovery else {
+                    return false
+                }
+                return healed < start && start - healed < recovery
+            }
+            if let cause { found.append((outage: index, fault: cause.fault)) }
+        }
+        return found
     }
 
     package func acknowledgements(of operations: OperationClass) -> Acknowledgements {

@@ -10,6 +10,8 @@ package struct SubjectRules: Sendable {
     let allowsSelfFencing: Bool
     /// Whether the lab can tell a member's refusal to start from a crash after its start.
     let knowsRefusals: Bool
+    /// Whether a response comes from the member that the request names; a client program may follow the leader.
+    let knowsServingMember: Bool
     /// The capabilities that no cluster of this kind has.
     let missingCapabilities: Set<Capability>
     /// Whether the lab knows which failed requests an application sends on to another member.
@@ -26,6 +28,7 @@ package struct SubjectRules: Sendable {
         review: EtcdReviewRules(),
         allowsSelfFencing: false,
         knowsRefusals: true,
+        knowsServingMember: true,
         missingCapabilities: [.service],
         knowsClientRetries: true,
         knowsReleases: true,
@@ -38,6 +41,7 @@ package struct SubjectRules: Sendable {
         review: SystemReviewRules(),
         allowsSelfFencing: true,
         knowsRefusals: false,
+        knowsServingMember: false,
         missingCapabilities: [.etcdAPI, .builtInStore, .ownCertificates],
         knowsClientRetries: false,
         knowsReleases: false,

@@ -272,6 +272,16 @@ private typealias Run = TimedRun
         #expect(run.gaps.count { $0 > 1_000 } == 14)
     }
 
+    @Test func `an outage belongs to a fault until its recovery ends`() throws {
+        var run = Run { time, member in
+            let isStalled = (8_000..<8_500).contains(time) || (14_000..<14_500).contains(time)
+            let isAway = member == 3 && (2_000..<10_000).contains(time)
+            return isStalled || isAway ? .timeout : .write()
+        }
+        try run.fault("pause n3", ["n3"], 2_000..<4_000)
+        #expect(run.course.writes.outages.map(\.fault) == [0, nil])
+    }
+
     @Test func `requests that hang until the end of the load fail their share`() throws {
         var run = Run { time, _ in time < 15_000 ? .write() : .unsent }
         run.history.header = [.init("clientTimeout", "5000000000")]

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Testing
@@ -14,13 +15,16 @@ import Verdicts
         /// The millisecond at which db2 takes over; nil without roles.
         var failover: Int64? = 4_000
         var outage: Range<Int64> = 0..<0
+        var error = "down"
         var lostWrites = 0
         var hasStaleRead = false
         var isLinearizable = true
         var mappedFiles: [String] = []
+        var phases: [RunPhase] = []
 
         private func events() throws -> [LabEvent] {
             var events = [MappedFilesEvent(files: self.mappedFiles).event(at: 0)]
+            events += self.phases.map { $0.event(at: 0) }
             if let failover = self.failover {
                 events.append(LeaderEvent(member: "db1", term: 1).event(at: 0))
                 events.append(LeaderEvent(member: "db2", term: 2).event(at: failover * 1_000_000))
@@ -46,6 +50,11 @@ import Verdicts
         }
 
         func review() throws -> ClusterReview {
+            let judgement = try self.judgement()
+            return try #require(Assessment(of: judgement).review)
+        }
+
+        func judgement() throws -> Judgement {
             var history = History()
             history.header = [
                 .init("system", "toy"), .init("workload", "set"), .init("zones", "db1=a db2=b"),
@@ -65,7 +74,12 @@ import Verdicts
                     at: call
                 )
                 if self.outage.contains(time) {
-                    history.complete(id, outcome: .fail, error: history.label("down"), at: call + 1)
+                    history.complete(
+                        id,
+                        outcome: .fail,
+                        error: history.label(self.error),
+                        at: call + 1
+                    )
                 } else {
                     history.complete(id, with: answer, at: call + 1)
                 }
@@ -93,7 +107,7 @@ import Verdicts
             var expectations = Expectations()
             expectations.agreement = false
             expectations.linearizable = self.isLinearizable
-            return try #require(Assessment(of: Judgement(of: history, held: expectations)).review)
+            return Judgement(of: history, held: expectations)
         }
     }
 
@@ -148,6 +162,25 @@ import Verdicts
         let run = Run(outage: 17_000..<20_200)
         try self.expect(run, .failures, .undecided, "did not resume")
         #expect(try !run.review().answers[1].text.contains("writes stop for"))
+    }
+
+    @Test func `an upgrade with a long outage still says that both directions worked`() throws {
+        var run = Run(outage: 2_200..<4_800)
+        run.steps = [("restart db1", .upgrade), ("restart db2", .downgrade)]
+        try self.expect(run, .upgrade, .no, "Both the upgrade and the downgrade worked.")
+    }
+
+    @Test func `a client that follows the leader does not show that a pause ended`() throws {
+        // Requests through db2 succeed during its pause.
+        let judgement = try Run(phases: [.setup, .load]).judgement()
+        let reasons = judgement.undecided.map(\.reason)
+        #expect(!reasons.contains(.environment))
+    }
+
+    @Test func `the answer on disks names a share that only the workload has`() throws {
+        // An application waits for the connection, so the table of events shows no failure.
+        let run = Run(outage: 23_000..<23_100, error: "unavailable")
+        try self.expect(run, .disk, .yes, "3.3% of the workload's requests fail")
     }
 
     @Test func `a slow disk is not blamed for other failures`() throws {

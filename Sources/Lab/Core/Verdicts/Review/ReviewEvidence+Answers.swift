@@ -196,7 +196,13 @@ extension ReviewEvidence {
             self.cost(of: .upgrade).map { "In the copy's upgrade\(route), \($0)." },
             self.cost(of: .downgrade).map { "On the way back, \($0)." },
         ]
-        if self.isDataIntact { draft.remarks = ["No write was lost."] }
+        guard self.isDataIntact else { return draft }
+        let hasReturned = !self.trials(.downgrade).isEmpty
+        let isOnlySlow = !draft.exceededLimits.isEmpty && draft.objections.allSatisfy { $0 == nil }
+        draft.remarks = [
+            hasReturned && isOnlySlow ? "Both the upgrade and the downgrade worked." : nil,
+            "No write was lost.",
+        ]
         return draft
     }
 

@@ -48,7 +48,8 @@ extension ReviewEvidence {
     }
 
     private func isHarmless(_ trial: Trial) -> Bool {
-        trial.row.failedRequests.total.failed == 0 && self.vacancies(in: trial).isEmpty
+        trial.row.failedRequests.total.failed == 0 && trial.failures.failed == 0
+            && self.vacancies(in: trial).isEmpty
     }
 
     /// The highest sync time without harm, and the lowest with many failed requests and with an election.
@@ -62,9 +63,7 @@ extension ReviewEvidence {
         }
         let limit = "\(Figures.fixed(100 * Self.noticeableShare, 0))%"
         if let first = ladder.first(where: \.hasManyFailures) {
-            parts.append(
-                "\(first.row.failedRequests.total.text) of requests fail with syncs of \(first.syncText)"
-            )
+            parts.append("\(first.failureText) fail with syncs of \(first.syncText)")
         } else {
             parts.append("under \(limit) of requests fail with syncs of up to \(top.syncText)")
         }
@@ -85,6 +84,14 @@ extension ReviewEvidence.Trial {
     fileprivate var hasRequests: Bool { self.row.failedRequests.total.requests > 0 }
 
     fileprivate var hasManyFailures: Bool {
-        self.row.failedRequests.total.share >= ReviewEvidence.noticeableShare
+        max(self.failures.share, self.row.failedRequests.total.share)
+            >= ReviewEvidence.noticeableShare
+    }
+
+    /// The share in the table of events, unless only the workload's is noticeable.
+    fileprivate var failureText: String {
+        self.failures.share >= ReviewEvidence.noticeableShare
+            ? "\(self.failures.text) of requests"
+            : "\(self.row.failedRequests.total.text) of the workload's requests"
     }
 }

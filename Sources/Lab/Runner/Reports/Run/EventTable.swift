@@ -36,6 +36,19 @@ struct EventTable {
             + " Failed requests are those \(source)."
     }
 
+    /// Nil unless a leader outlasted the start of its slow disk.
+    private var slowLeaderNote: String? {
+        let resolution = self.report.judgement.course.electionResolution
+        let hasLateLoss = self.report.outages.contains { row in
+            let step = self.report.assessment.step(of: self.report.faults[row.fault])
+            guard step?.syncTime != nil, let vacancy = row.vacancy else { return false }
+            return vacancy.time.lowerBound > row.window.lowerBound + resolution
+        }
+        guard hasLateLoss else { return nil }
+        return
+            "The time to a new leader counts from the moment at which a slow leader stops leading."
+    }
+
     var section: Section? {
         let assessment = self.report.assessment
         // The lab sees neither the catch-up of a system nor the event that lost a write.
@@ -52,10 +65,8 @@ struct EventTable {
             ]
         }
         let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
-        let caption = [self.report.timesNote, hasTerms ? self.caption : nil].compactMap(\.self)
-            .joined(
-                separator: " "
-            )
+        let notes = [self.report.timesNote, hasTerms ? self.caption : nil, self.slowLeaderNote]
+        let caption = notes.compactMap(\.self).joined(separator: " ")
         return Section(
             "events",
             "Events",
@@ -163,8 +174,13 @@ struct EventTable {
     private func effect(_ row: FaultOutage) -> String {
         let failures = row.failedRequests.application
         let cause = row.sharesFailures ? ", with another fault" : ""
+        let workload = row.failedRequests.total
+        let isOnlyCanary =
+            failures.failed > 0 && workload.requests > 0 && workload.failed == 0
+            && row.errors.isEmpty && self.operations.contains(where: \.isCanary)
+        let source = isOnlyCanary ? " (only the canary's)" : ""
         let share =
-            (failures.failed > 0 ? "; \(failures.text) of requests failed\(cause)" : "")
+            (failures.failed > 0 ? "; \(failures.text) of requests failed\(source)\(cause)" : "")
             + self.slowdown(during: row.window)
         if row.areOutagesCutShort { return "a restore overlaps it" + share }
         for (name, kind) in [("writes", OperationClass.write), ("reads", .read)] {

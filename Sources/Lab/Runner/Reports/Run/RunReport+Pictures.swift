@@ -145,7 +145,7 @@ extension RunReport {
                     + (operation.term > 0 ? " (term \(operation.term))" : "")
             }
             parts.append(
-                "The earlier operation was served by \(who(early)), the later by \(who(late))."
+                "The earlier operation went through \(who(early)), the later through \(who(late))."
             )
         }
         if !active.isEmpty {
