@@ -45,6 +45,7 @@ package enum ClusterText {
     /// The lines that precede everything else when there are two clusters, two leaders or no host names.
     private static func warnings(_ status: ClusterStatus) -> String {
         var warnings = status.conflicts ?? []
+        if let warning = status.backupWarning { warnings.append(warning) }
         if let hasNames = status.hasHostNames, !hasNames { warnings.append(HostNames.absence) }
         return warnings.map { "warning: \($0)\n" }.joined()
     }

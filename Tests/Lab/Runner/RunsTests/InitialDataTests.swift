@@ -57,6 +57,22 @@ import Verdicts
         let secondBackup = try #require(restores[1].event.backupTime)
         #expect(restores[0].time < secondBackup && secondBackup < restores[1].time)
         #expect(!Files.exists(shell.latest.file("tern-backups")))
+        let page = try Files.readText(shell.latest.file("report.html"))
+        #expect(!page.contains("href=\"./tern-backups"))
+    }
+
+    @Test(arguments: ["4s", "1h"])
+    func `a restore before the first backup is refused`(_ period: String) async throws {
+        let shell = try Shell(
+            experiment: "duration: 5s\nschedule:\n- {at: 2s, fault: restore @latest}\n",
+            cluster: "timer.yaml"
+        )
+        try shell.write(
+            "apiVersion: tern/v1\nkind: Cluster\nname: timer\nmembers: 1\nbackups: {every: \(period)}",
+            to: "timer.yaml"
+        )
+        let result = try await shell.tern("run", "try.yaml", "--store", "tern")
+        #expect(result.status == 64 && result.errors.contains("first backup"), "\(result.errors)")
     }
 
     @Test(arguments: ["tern", "etcd"])

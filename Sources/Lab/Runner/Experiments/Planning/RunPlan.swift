@@ -121,6 +121,7 @@ package struct RunPlan: Sendable {
         self.experiment = experiment
         self.assessedText =
             self.script.assessed.isEmpty ? nil : try StrictYAML.text(ofFile: experiment.clusterFile)
+        try Self.checkRestores(in: self.script.schedule, on: draft)
         try draft.checkIsLaunchable()
         try draft.checkPortsAreFree()
         let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
@@ -135,6 +136,24 @@ package struct RunPlan: Sendable {
             cluster.defersWriteInterception = true
         }
         self.cluster = cluster
+    }
+
+    /// Refuses a `restore @latest` that precedes the first backup of a new cluster.
+    fileprivate static func checkRestores(
+        in schedule: FaultSchedule,
+        on cluster: ResolvedCluster
+    ) throws {
+        guard let delay = cluster.backups?.firstDelay else { return }
+        let backups = schedule.steps.filter { $0.fault.backupFile == Fault.latestBackup }
+        for step in schedule.steps where step.fault.restoredFile == Fault.latestBackup {
+            let followsBackup = backups.contains { $0.at <= step.at }
+            if followsBackup || step.at >= delay.nanoseconds { continue }
+            throw UnfitExperiment(
+                description:
+                    "\(step): the timer takes its first backup after \(SpanText.print(delay.nanoseconds));"
+                    + " restore later, or add \"backup @latest\" at an earlier time"
+            )
+        }
     }
 
     package var schedule: FaultSchedule { self.script.schedule }
@@ -219,6 +238,7 @@ extension RunPlan.Options {
             skipsUnsupported: self.skipsUnsupported
         )
         if !self.skipsUnsupported { try experiment.checkNemesis(on: cluster) }
+        try RunPlan.checkRestores(in: script.schedule, on: cluster)
         try cluster.checkIsLaunchable()
         return experiment.warnings(about: script.schedule, on: cluster)
     }

@@ -118,7 +118,7 @@ package struct RunFiles: Sendable {
     private static func isHidden(_ directory: String) -> Bool {
         let name = directory.split(separator: "/").last ?? ""
         return name == "data" || name.hasSuffix(".data") || name == "member"
-            || name == "tern-secrets"
+            || name == "tern-secrets" || name == "tern-backups"
     }
 
     private var name: String {

@@ -48,6 +48,8 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var conditions: String?
     /// The current step of a long operation.
     package var progress: String?
+    /// A sentence while the backup timer is known to save nothing.
+    package var backupWarning: String?
 
     /// Whether the members have etcd's URLs, status and metrics.
     package var hasEtcdAPI: Bool { self.system == nil }

@@ -8,15 +8,23 @@ import Platform
 /// Runs the backups of a cluster file: through the timer unit under systemd, and by itself otherwise.
 actor BackupTimer {
     private var loop: Task<Void, any Error>?
-    /// For each backup by name, the time of the first `hold` that found it.
-    private var times: [String: Int64] = [:]
-    /// A monotonic time after the newest backup was complete, and before the next restore.
+    private var watch: Task<Void, any Error>?
+    private var latestName: String?
+    /// The monotonic time at which the newest backup was first seen.
+    ///
+    /// It is after the backup was complete, and before the next restore.
     private(set) var latestTime: Int64?
+    /// When the watch began or last saw a new backup.
+    private var lastProgress: ContinuousClock.Instant?
+    private var hasFailed = false
 
     func start(for roster: Roster, journal: SupervisorJournal) async throws {
         let cluster = await roster.cluster
         guard let schedule = cluster.backups else { return }
-        if cluster.backsUpLocally { _ = try Ternctl.path() }
+        if cluster.backsUpLocally {
+            _ = try Ternctl.path()
+            self.watchLatest(of: cluster)
+        }
         guard !cluster.usesSystemd else {
             for installer in try cluster.installers() { try await installer.startBackupTimer() }
             return
@@ -31,24 +39,60 @@ actor BackupTimer {
                     journal.write("saved the backup \(try await Self.backUp(roster.cluster))")
                 } catch {
                     journal.write("\(error)")
+                    self.hasFailed = true
                 }
             }
         }
     }
 
     /// A backup in progress ends with the supervisor.
-    func stop() { self.loop?.cancel() }
+    func stop() {
+        self.loop?.cancel()
+        self.watch?.cancel()
+    }
+
+    /// A sentence for the status while the timer on this machine saves no backups.
+    func warning(for cluster: ResolvedCluster) -> String? {
+        guard let schedule = cluster.backups, let lastProgress = self.lastProgress else {
+            return nil
+        }
+        let log =
+            cluster.usesSystemd
+            ? "the journal of \(cluster.backupServiceName)"
+            : "\(cluster.stateDirectory)/supervisor.log"
+        if self.hasFailed { return "the timer's last backup failed; see \(log)" }
+        let limit: Duration = schedule.period * 3
+        guard lastProgress.duration(to: .now) > limit else { return nil }
+        return "the timer has saved no backup for three periods; see \(log)"
+    }
+
+    /// Polls the link, because systemd does not tell the supervisor of its backups.
+    private func watchLatest(of cluster: ResolvedCluster) {
+        guard self.watch == nil else { return }
+        self.lastProgress = ContinuousClock.now
+        self.watch = Task {
+            while true {
+                self.noteLatest(of: cluster)
+                try await Task.sleep(for: .milliseconds(100))
+            }
+        }
+    }
 
     /// Runs the timer's command on this machine, and returns the name of the newest backup.
     static func backUp(_ cluster: ResolvedCluster) async throws -> String {
         guard let command = BackupCommand(of: cluster) else {
             throw ControlError("the cluster file lacks the key backups", exitCode: 64)
         }
-        _ = try await CapturedCommand.output(
-            of: ProcessPlan(command.program, command.arguments, environment: [:]),
-            for: "taking a backup",
-            within: BackupSchedule.timeout
-        )
+        do {
+            _ = try await CapturedCommand.output(
+                of: ProcessPlan(command.program, command.arguments, environment: [:]),
+                for: "taking a backup",
+                within: BackupSchedule.timeout
+            )
+        } catch let error as ClustersError {
+            let reason = String(error.reason.trimmingPrefix("Error: "))
+            throw ClustersError(error.operation, reason, exitCode: error.exitCode)
+        }
         return try Files.destination(ofLink: cluster.latestBackupPath)
     }
 
@@ -73,10 +117,13 @@ actor BackupTimer {
     }
 
     private func noteLatest(of cluster: ResolvedCluster) {
-        self.latestTime = nil
-        guard let name = try? Files.destination(ofLink: cluster.latestBackupPath) else { return }
-        self.latestTime = self.times[name] ?? MonotonicClock.now()
-        self.times[name] = self.latestTime
+        guard let name = try? Files.destination(ofLink: cluster.latestBackupPath),
+            name != self.latestName
+        else { return }
+        self.latestName = name
+        self.latestTime = MonotonicClock.now()
+        self.hasFailed = false
+        if self.watch != nil { self.lastProgress = ContinuousClock.now }
     }
 
     /// Lets the backups go on after a deliberate rollback.

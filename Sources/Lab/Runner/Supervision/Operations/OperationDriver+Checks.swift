@@ -129,8 +129,12 @@ extension OperationDriver {
             return
                 "it would overwrite the snapshot that the cluster started from; choose another file"
         }
-        if try OutputFile.replaceablePath(path) == nil {
+        guard let target = try OutputFile.replaceablePath(path) else {
             return "\(path) is not a regular file"
+        }
+        let comparison = [Files.parent(of: target), "-ef", cluster.snapshotDirectory]
+        if cluster.backups != nil, (try? await LocalFiles().run("test", comparison)) != nil {
+            return "it would write among the timer's backups; use @latest, or another directory"
         }
         return Files.isDirectory(Files.parent(of: path))
             ? nil : "there is no directory \(Files.parent(of: path))"

@@ -63,7 +63,11 @@ package struct ClusterCatalog: Sendable {
         }
         let meant = self.meant(candidates, among: known)
         guard let only = meant.first else {
-            throw ControlError("no cluster is running; start one with tern up", exitCode: 64)
+            let recovery = known.map { self.directory(of: $0).recoveryAdvice }.joined()
+            throw ControlError(
+                "no cluster is running; start one with tern up\(recovery)",
+                exitCode: 64
+            )
         }
         guard meant.count == 1 else {
             let names = meant.joined(separator: ", ")

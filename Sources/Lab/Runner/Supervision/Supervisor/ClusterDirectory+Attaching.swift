@@ -9,6 +9,22 @@ extension ClusterDirectory {
         self.path.split(separator: "/").last.map(String.init) ?? self.path
     }
 
+    /// Lines to append for a cluster that is down; empty unless its timer has left a backup.
+    var recoveryAdvice: String {
+        guard let cluster = try? self.cluster(), cluster.backsUpLocally,
+            Files.isLink(cluster.latestBackupPath)
+        else { return "" }
+        let password =
+            cluster.users == nil
+            ? "" : "\nSet TERN_ROOT_PASSWORD to the content of \(self.secretsPath)/root.password"
+        return """
+
+            If \(self.name) cannot start, copy this backup with cp -L (tern down -v deletes it):
+              \(cluster.latestBackupPath)\(password)
+            Then run tern down \(self.name) -v, and tern up CLUSTER-FILE --data COPY
+            """
+    }
+
     /// A client of the cluster's supervisor.
     ///
     /// An installed cluster gets one if it has none.
@@ -29,7 +45,7 @@ extension ClusterDirectory {
             )
         case .none:
             throw ControlError(
-                "cluster \(self.name) is down; start it with tern up \(self.name)",
+                "cluster \(self.name) is down; start it with tern up \(self.name)\(self.recoveryAdvice)",
                 exitCode: 64
             )
         }

@@ -139,7 +139,8 @@ extension Supervisor {
             system: cluster.system?.name,
             hasHostNames: cluster.needsHostNames ? HostNames.areAvailable : nil,
             conditions: cluster.conditionsText,
-            progress: await self.roster.progress
+            progress: await self.roster.progress,
+            backupWarning: await self.roster.backupTimer.warning(for: cluster)
         )
     }
 }
