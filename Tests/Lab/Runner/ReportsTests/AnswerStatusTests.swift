@@ -176,7 +176,7 @@ import Verdicts
         var run = try self.run()
         run.add(Undecided(.noRecovery, "No recovery."), at: 1_900)
         let answer = try self.answer(.failures, run)
-        #expect(answer.status == .no && answer.text.hasPrefix("The cluster did not recover"))
+        #expect(answer.status == .no && answer.text.hasPrefix("The lab saw no recovery"))
         #expect(!answer.text.contains("If a member fails"))
     }
 

@@ -100,7 +100,7 @@ struct ReviewEvidence {
         if trial.fault.isOperation, trial.fault.outcome != .effective {
             return "The step \(title) failed."
         }
-        if !trial.hasRecovered { return "The cluster did not recover from the step \(title)." }
+        if !trial.hasRecovered { return "The lab saw no recovery from the step \(title)." }
         return trial.fault.tookEffect
             ? "No client wrote during the step \(title)."
             : "The step \(title) was not seen to take effect."

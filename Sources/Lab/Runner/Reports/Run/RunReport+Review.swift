@@ -66,7 +66,12 @@ extension RunReport {
 
     /// The sentences below the advice, or in its place.
     private func conclusion(of review: ClusterReview) -> [String] {
-        guard !review.advice.isEmpty else { return ["The assessment found no setting to change."] }
+        guard !review.advice.isEmpty else {
+            guard review.busyNote != nil else {
+                return ["The assessment found no setting to change."]
+            }
+            return ["This machine was busy, so the settings that depend on times were not judged."]
+        }
         guard let command = review.advisedCommand else { return [] }
         let isComplete = review.advice.allSatisfy { !$0.edits.isEmpty }
         let changes =

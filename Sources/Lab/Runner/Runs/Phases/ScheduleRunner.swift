@@ -135,13 +135,13 @@ final class ScheduleRunner: Sendable {
                 if !self.board.endsEarly, !Task.isCancelled {
                     self.session.doubt(
                         .noRecovery,
-                        "The cluster did not recover from \"\(step.fault)\"."
+                        "The lab saw no recovery from \"\(step.fault)\"."
                     )
                     for later in self.schedule.steps.dropFirst(index + 1) {
                         self.recorder.record(
                             UnsupportedEvent(
                                 step: "\(later.fault)",
-                                reason: "the cluster did not recover from an earlier step"
+                                reason: "the lab saw no recovery from an earlier step"
                             )
                         )
                     }
