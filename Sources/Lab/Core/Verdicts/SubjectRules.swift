@@ -11,7 +11,7 @@ package struct SubjectRules: Sendable {
     /// Whether the lab can tell a member's refusal to start from a crash after its start.
     let knowsRefusals: Bool
     /// Whether a response comes from the member that the request names; a client program may follow the leader.
-    let knowsServingMember: Bool
+    package let knowsServingMember: Bool
     /// The capabilities that no cluster of this kind has.
     let missingCapabilities: Set<Capability>
     /// Whether the lab knows which failed requests an application sends on to another member.

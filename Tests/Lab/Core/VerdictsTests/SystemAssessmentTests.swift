@@ -191,6 +191,6 @@ import Verdicts
     @Test func `the answer on disks claims only what its steps show`() throws {
         try self.expect(Run(), .disk, .yes, "stays slow for over 3.00 s")
         try self.expect(Run(outage: 23_000..<24_500), .disk, .yes, "50.0% of requests fail")
-        try self.expect(Run(outage: 23_000..<24_500), .disk, .yes, "without a known leader")
+        try self.expect(Run(outage: 23_000..<24_500), .disk, .yes, "there is no election")
     }
 }

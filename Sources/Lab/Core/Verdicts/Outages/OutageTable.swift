@@ -19,6 +19,7 @@ struct OutageTable {
     private let unacknowledged: [Operation]
     /// The members whose recovery only a write shows, because their reads may be local.
     private let writers: Set<String>
+    private let removals: [EndpointRemoval]
 
     private var history: History { self.course.history }
     private var timeline: RunTimeline { self.course.timeline }
@@ -27,6 +28,7 @@ struct OutageTable {
     init(of course: RunCourse, _ requests: RequestIndex) {
         self.course = course
         self.requests = requests
+        self.removals = EndpointRemoval.all(in: course.history)
         self.writers = course.history.hasTerms ? [] : course.history.membersServingTogether(.write)
         self.starts = course.faults.map { $0.window(until: course.duration).lowerBound }.sorted()
         self.unacknowledged = course.history.operations.filter { $0.outcome != .ok && !$0.isCanary }
@@ -189,8 +191,13 @@ struct OutageTable {
         for member in fault.hit where servers.contains(member) {
             guard let index = self.history.members.firstIndex(of: member) else { continue }
             let end = min(reach, self.timeline.loadEnd)
-            guard let moment = self.firstAnswer(through: Int16(index), from: healed, end)
-            else { return nil }
+            let isBehindEndpoint =
+                self.course.setup.isBalanced && self.course.setup.apiservers.contains(member)
+            let moment =
+                isBehindEndpoint
+                ? self.returnToEndpoint(of: member, from: healed, end)
+                : self.firstAnswer(through: Int16(index), from: healed, end)
+            guard let moment else { return nil }
             // Another fault may keep the member from answering.
             let setbacks = self.course.states.periods(within: healed..<moment) {
                 $0.isImpaired(member)
@@ -199,6 +206,12 @@ struct OutageTable {
             recovered = max(recovered, moment)
         }
         return self.course.delayedResponses.contains(recovered) ? nil : recovered - healed
+    }
+
+    /// The time at which the endpoint took an apiserver back; no request shows which one served it.
+    private func returnToEndpoint(of apiserver: String, from start: Int64, _ end: Int64) -> Int64? {
+        let returns = self.removals.filter { $0.apiserver == apiserver }.compactMap(\.end)
+        return returns.last { start <= $0 && $0 <= end }
     }
 
     private func firstAnswer(through member: Int16, from start: Int64, _ end: Int64) -> Int64? {

@@ -47,6 +47,9 @@ extension OutageWords {
             + ["Write outage", "Read outage", "Recovery"] + lastHeads
         let uncounted =
             self.report.timeline.hasQuorums ? "Time without a quorum counts against no limit. " : ""
+        let answerer =
+            self.report.history.subjectRules.knowsServingMember
+            ? "every affected member" : "the client of every affected member"
         let catchUp =
             " Catch-up is the time from the end of the fault, or from a member's start in a cluster operation,"
             + " until the member has applied the leader's commit index."
@@ -57,7 +60,7 @@ extension OutageWords {
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
                 + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
                 + uncounted + "Recovery is the time from the end of the fault "
-                + "until writes are acknowledged and every affected member has answered a request."
+                + "until writes are acknowledged and \(answerer) has answered a request."
                 + (hasCatchUps ? catchUp : ""),
             .table(Table(heads: heads, rows: rows)),
             .caption(self.report.outageNotes.joined(separator: " "))
