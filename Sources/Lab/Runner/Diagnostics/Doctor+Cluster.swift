@@ -20,6 +20,12 @@ extension Doctor {
             let advice = "unless the cluster is already up, stop that process or change the ports"
             findings.append(Finding("cluster", .warn, "\(taken)", advice: advice))
         }
+        if cluster.stores.contains(where: { $0.kind.has(.userProgram) }) {
+            let advice = "a script may need further programs, so try tern up"
+            findings.append(
+                Finding("cluster", .warn, "its commands exist, but were not run", advice: advice)
+            )
+        }
         if cluster.needsHostNames, HostNames.areForbidden {
             let remedy =
                 Confinement.isContainer

@@ -1,3 +1,5 @@
+import Platform
+import LabPlatform
 import Launchers
 import Clusters
 import Basics
@@ -6,6 +8,12 @@ package import ClusterModel
 extension Doctor {
     /// Examines a cluster's hosts, and the routes to its members' ports.
     package static func examineHosts(of cluster: ResolvedCluster) async throws -> [Finding] {
+        if Confinement.isContainer, !cluster.localMembers.isEmpty,
+            Executables.find("systemctl") == nil
+        {
+            let advice = "use --launcher process, or run tern outside the container"
+            return [Finding("systemd", .fail, "this container has none", advice: advice)]
+        }
         let surveys = try await HostSurvey.all(of: cluster)
         let findings = surveys.flatMap(\.findings)
         // After a failure, an address may belong to another machine.
