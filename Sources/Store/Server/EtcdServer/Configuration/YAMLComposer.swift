@@ -19,7 +19,7 @@ struct YAMLComposer {
 
     /// Returns nil if the text has no document.
     static func firstDocument(in text: String) throws(Failure) -> YAMLNode? {
-        // The limits bound the recursion, and the work of comparing keys that contain aliases.
+        // The limits bound the recursion, and the work of merging and comparing keys through aliases.
         do {
             try YAMLLimits.check(text)
         } catch {
@@ -42,8 +42,11 @@ struct YAMLComposer {
         switch event.kind {
         case .collectionEnd: return nil
         case .alias(let name):
-            if let node = self.anchors[name] { return node }
-            throw .syntax(line: event.line, problem: "found undefined alias")
+            guard var node = self.anchors[name] else {
+                throw .syntax(line: event.line, problem: "found undefined alias")
+            }
+            node.isAlias = true
+            return node
         case .scalar(var text, let isPlain):
             // The lab's parser also drops a byte order mark at the start of a value.
             if text.unicodeScalars.first == "\u{FEFF}" { text.unicodeScalars.removeFirst() }
@@ -69,12 +72,42 @@ struct YAMLComposer {
         while let key = try self.nextNode(), let value = try self.nextNode() {
             pairs.append(.init(key: key, value: value))
         }
-        let duplicates = Dictionary(grouping: pairs.map(\.key), by: KeyIdentity.init).values
+        let keys = pairs.map(\.key).filter { !$0.isMergeKey }
+        let duplicates = Dictionary(grouping: keys, by: KeyIdentity.init).values
             .filter { $0.count > 1 }
             .map { (name: $0[0].scalar?.text ?? "a key", line: $0[0].line) }
             .sorted { $0 < $1 }
-        guard let first = duplicates.first else { return pairs }
-        throw .duplicateKeys(line: first.line, names: duplicates.map(\.name))
+        if let first = duplicates.first {
+            throw .duplicateKeys(line: first.line, names: duplicates.map(\.name))
+        }
+        if keys.count == pairs.count { return pairs }
+        return try Self.applyingMerges(in: pairs)
+    }
+
+    /// Replaces each merge key with the pairs of its mappings, in descending order of precedence.
+    ///
+    /// As in etcd, and unlike in the YAML specification, a merge overrides the keys above it.
+    private static func applyingMerges(in pairs: [YAMLNode.Pair]) throws(Failure) -> [YAMLNode.Pair]
+    {
+        var candidates: [YAMLNode.Pair] = []
+        for pair in pairs.reversed() {
+            guard pair.key.isMergeKey else {
+                candidates.append(pair)
+                continue
+            }
+            var sources = [pair.value]
+            // etcd refuses an alias of a list.
+            if let items = pair.value.sequence, !pair.value.isAlias { sources = items }
+            for source in sources {
+                guard let mapping = source.mapping else {
+                    let problem = "<< needs a mapping, an alias of a mapping, or a list of these"
+                    throw .syntax(line: pair.key.line, problem: problem)
+                }
+                candidates += mapping
+            }
+        }
+        var seen: Set<KeyIdentity> = []
+        return candidates.filter { seen.insert(KeyIdentity($0.key)).inserted }
     }
 }
 

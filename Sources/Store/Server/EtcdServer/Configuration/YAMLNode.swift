@@ -1,4 +1,4 @@
-/// A value in a configuration file, with its aliases resolved.
+/// A value in a configuration file, with its aliases and merge keys resolved.
 struct YAMLNode {
     struct Scalar {
         let text: String
@@ -23,6 +23,7 @@ struct YAMLNode {
     let content: Content
     /// From 1; an alias has the line of its anchor.
     let line: Int
+    var isAlias = false
 
     var scalar: Scalar? {
         if case .scalar(let scalar) = self.content { scalar } else { nil }
@@ -34,6 +35,12 @@ struct YAMLNode {
 
     var mapping: [Pair]? {
         if case .mapping(let pairs, _) = self.content { pairs } else { nil }
+    }
+
+    var isMergeKey: Bool {
+        guard let scalar = self.scalar, scalar.text == "<<", !self.isAlias else { return false }
+        guard let tag = scalar.tag else { return scalar.isPlain }
+        return tag == "!" || tag == "tag:yaml.org,2002:merge"
     }
 
     var isNull: Bool {

@@ -168,6 +168,43 @@ private func configuration(
         }
     }
 
+    @Test(arguments: [
+        ("<<: *a\nname: own", "own"),
+        ("name: own\n<<: *a", "first"),
+        ("<<: [*a, *b]", "first"),
+        ("<<: *a\n<<: *b", "second"),
+        ("<<: {<<: *b}", "second"),
+        ("<<: *a\nname:", "default"),
+        ("'<<': *a", "default"),
+        ("!!merge '<<': *a", "first"),
+    ])
+    func `merge keys have the same precedence as in etcd`(text: String, name: String) throws {
+        let read = try configuration("a: &a {name: first}\nb: &b {name: second}\n" + text).get()
+        #expect(read.name == name)
+    }
+
+    @Test func `a merge key applies inside a group without a warning`() throws {
+        let read = try configuration("socket-options: {<<: {reuse-port: true}}").get()
+        #expect(read.reusesPort && read.remarks.isEmpty)
+    }
+
+    @Test(arguments: ["1", "", "[{}, 1]", "*list"])
+    func `only mappings can be merged`(value: String) throws {
+        let result = try configuration("x: &list [{name: a}]\n<<: \(value)")
+        let error = try #require(throws: ProgramError.self) { try result.get() }
+        #expect(error.description.hasPrefix("FILE:2: invalid YAML: << needs a mapping"))
+    }
+
+    @Test func `merges count against the limit on values`() throws {
+        var text = "a0: &a0 {name: a}\n"
+        for level in 0..<20 {
+            text += "a\(level + 1): &a\(level + 1) {<<: [*a\(level), *a\(level)]}\n"
+        }
+        let result = try configuration(text)
+        let error = try #require(throws: ProgramError.self) { try result.get() }
+        #expect(error.description.hasSuffix("more than 100000 values"))
+    }
+
     @Test func `a file is read however an editor saved it`() throws {
         let text = "\u{FEFF}name: n1\r\ndata-dir: /é\r\n"
         let wide = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
