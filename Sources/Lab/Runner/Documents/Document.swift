@@ -143,7 +143,11 @@ package struct Cell {
         self.markup = markup
     }
 
-    package var plainText: String { ([self.text] + self.notes).joined(separator: "; ") }
+    package var plainText: String {
+        self.notes.reduce(self.text) { text, note in
+            text.hasSuffix(".") ? "\(text) \(note)" : "\(text); \(note)"
+        }
+    }
 }
 
 extension String {

@@ -138,6 +138,14 @@ import Verdicts
         try self.expect(Run(lostWrites: 2, isLinearizable: false), .data, .no, "lost 2")
     }
 
+    @Test func `only the summary announces a violation`() throws {
+        let review = try Run(lostWrites: 2).review()
+        #expect(review.summary.contains("found a violation"))
+        for answer in review.answers {
+            #expect(answer.status != .yes && !answer.text.contains("found a violation"))
+        }
+    }
+
     @Test func `safe data needs a failover within a fault`() throws {
         try self.expect(Run(), .data, .yes, "power loss")
         try self.expect(Run(failover: 6_000), .data, .undecided, "No member took over")

@@ -49,6 +49,24 @@ import Verdicts
         #expect(set.report.reasons[0].contains("known issue") == (issue != nil))
     }
 
+    @Test func `a search counts its faults by kind`() throws {
+        var set = RunSet(experiment: "search", reproduce: "", planned: 0)
+        set.findings = []
+        #expect(set.report.paragraphs.isEmpty)
+        for faults in [["pause n1", "kill n2"], ["pause @leader", "isolate n1"]] {
+            var run = RunSample(verdict: .holds, sentence: "")
+            run.faults = faults.map { FaultSample(fault: $0, times: [:]) }
+            set.countFaults(of: run)
+        }
+        let summary = "Faults that took effect: pause 2, isolate 1, kill 1."
+        #expect(set.report.remarks(in: "") == [summary])
+        #expect(try set.report.text(as: .json).contains("faultCounts"))
+    }
+
+    @Test func `no semicolon follows a sentence in a cell`() {
+        #expect(Cell("Yes.", notes: ["Source: a", "b"]).plainText == "Yes. Source: a; b")
+    }
+
     @Test(arguments: ["n2", "postgresql2"])
     func `an election's range fits a terminal`(successor: String) throws {
         var run = AssessedRun(["system": "toy"])

@@ -146,6 +146,9 @@ import Testing
         let none = try await BuiltTool.tern(["check", directory.path])
         #expect(none.status == 64)
         #expect(none.errors.contains("is a directory without a history.jsonl"))
+        try Data().write(to: URL(fileURLWithPath: "\(directory.path)/set.json"))
+        let ofSet = try await BuiltTool.tern(["check", directory.path])
+        #expect(ofSet.status == 64 && ofSet.errors.contains("is a set of runs"))
         let text = Self.answered.map { $0 + "\n" }.joined() + #"{"type":"invo"#
         try Data(text.utf8).write(to: file)
         let cut = try await BuiltTool.tern(["check", directory.path])

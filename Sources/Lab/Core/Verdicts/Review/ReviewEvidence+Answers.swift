@@ -17,7 +17,8 @@ extension ReviewEvidence {
     }
 
     private var isDataIntact: Bool {
-        self.doubtOfChecks(onDataOnly: true) == nil && self.judgement.missingWrites?.total == 0
+        !self.isViolated && self.doubtOfChecks(onDataOnly: true) == nil
+            && self.judgement.missingWrites?.total == 0
     }
 
     var dataDraft: AnswerDraft {

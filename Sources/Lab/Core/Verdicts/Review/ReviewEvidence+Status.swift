@@ -4,6 +4,9 @@ import ClusterModel
 extension ReviewEvidence {
     var dataChecks: [CheckName] { [self.judgement.orderCheck, .lostAcks, .agreement] }
 
+    /// A violation leaves no yes, and only the summary announces it.
+    var isViolated: Bool { self.judgement.status == .violated }
+
     /// The only way to an answer, which is yes only if all its evidence is there.
     func answer(from draft: AnswerDraft) -> Answer {
         let isTimed = draft.question != .data
@@ -15,7 +18,8 @@ extension ReviewEvidence {
         let commonDoubts = [
             isSpoiled ? "This machine was busy, so the run shows no reliable times." : nil,
             isTimed && objections.isEmpty ? self.probeObstacle : nil,
-            self.mishap(among: attempts), self.doubtOfChecks(onDataOnly: !isTimed),
+            self.mishap(among: attempts),
+            self.isViolated ? nil : self.doubtOfChecks(onDataOnly: !isTimed),
         ]
         let doubts = (commonDoubts + draft.doubts + self.omissions(draft.topics)).compactMap(\.self)
 
@@ -25,14 +29,14 @@ extension ReviewEvidence {
             } else if attempts.isEmpty {
                 .notTested
             } else {
-                doubts.isEmpty ? .yes : .undecided
+                doubts.isEmpty && !self.isViolated ? .yes : .undecided
             }
 
         let opening: String? =
             switch status {
             case .yes: draft.question.isOpen ? nil : "Yes."
             case .no: draft.question.isOpen ? nil : "No."
-            case .undecided: "Undecided."
+            case .undecided: self.isViolated ? "Undecided because of the violation." : "Undecided."
             case .notTested:
                 "Not tested, because \(draft.obstacle ?? self.reasonForOmitting(draft.topics) ?? "the run has no such step")."
             }
@@ -53,9 +57,8 @@ extension ReviewEvidence {
         )
     }
 
-    /// A sentence about a check that is violated, undecided or missing; nil if all hold.
+    /// A sentence about a check that is undecided or missing in a run without a violation.
     func doubtOfChecks(onDataOnly: Bool) -> String? {
-        guard self.judgement.status != .violated else { return "The run found a violation." }
         let results = self.judgement.results.filter {
             $0.isApplicable && (!onDataOnly || self.dataChecks.contains($0.name))
         }

@@ -1,3 +1,4 @@
+import Faults
 import Foundation
 package import Verdicts
 
@@ -22,6 +23,8 @@ package struct RunSet: Sendable, Codable {
     package var notes: [String] = []
     /// The distinct findings of `tern explore`; nil for any other set.
     package var findings: [SearchFinding]?
+    /// The number of faults of each kind that took effect in a search; nil for other sets and older files.
+    private(set) var faultCounts: [String: Int]?
     /// In the order in which they ran.
     package var runs: [RunSample] = []
 
@@ -46,6 +49,15 @@ package struct RunSet: Sendable, Codable {
             return (set, files.path)
         }
         return nil
+    }
+
+    package mutating func countFaults(of run: RunSample) {
+        var counts = self.faultCounts ?? [:]
+        for sample in run.faults {
+            let kind = (try? Fault(parsing: sample.fault))?.kind.rawValue
+            counts[kind ?? sample.fault, default: 0] += 1
+        }
+        self.faultCounts = counts
     }
 
     /// Whether its runs are the attempts of `tern shrink`, whose number is not planned.

@@ -47,7 +47,16 @@ struct SearchReport: SetResult {
     }
 
     var table: [String] { [] }
-    var paragraphs: [String] { self.set.notes }
+    var paragraphs: [String] { [self.faultSummary].compactMap(\.self) + self.set.notes }
+
+    /// The most frequent kind comes first.
+    private var faultSummary: String? {
+        guard let counts = self.set.faultCounts else { return nil }
+        guard !counts.isEmpty else { return "No fault is known to have taken effect." }
+        let sorted = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+        let kinds = sorted.map { "\($0.key) \(Figures.count($0.value))" }
+        return "Faults that took effect: \(kinds.joined(separator: ", "))."
+    }
 
     func remarks(in directory: String) -> [String] {
         let undecided = self.set.runs.filter {
@@ -61,7 +70,7 @@ struct SearchReport: SetResult {
                 $0.title, "  \($0.sentence)", "  \($0.counts)",
                 "  \(self.set.environment ?? "")\(replay)",
             ]
-        } + self.set.notes + undecided
+        } + self.paragraphs + undecided
     }
 
     var sections: [Section?] {

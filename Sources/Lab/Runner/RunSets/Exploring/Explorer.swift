@@ -166,6 +166,7 @@ package struct Explorer: Sendable {
     }
 
     private func add(_ result: Result, to set: inout RunSet, at time: Int64) throws {
+        set.countFaults(of: result.sample)
         var (sample, findings) = (result.sample, set.findings ?? [])
         (sample.faults, sample.samples, sample.remarks) = ([], nil, nil)
         var isKept =

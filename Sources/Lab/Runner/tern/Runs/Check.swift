@@ -224,6 +224,11 @@ struct CheckCommand: AsyncParsableCommand {
         }
         let run = RunFiles(path: argument)
         guard run.hasHistory else {
+            if Files.isFile("\(argument)/\(RunSet.fileName)") {
+                throw UnusableFile(
+                    "\(argument) is a set of runs; give the directory of one run, as linked in its report.html."
+                )
+            }
             throw UnusableFile(
                 "\(argument) is a directory without a history.jsonl. Give a history file"
                     + " or a run directory."
