@@ -43,6 +43,12 @@ import Workloads
         )
     }
 
+    @Test func `a length that can grow is marked`() {
+        var progress = Self.progress { _ in }
+        progress.mayLastLonger = true
+        #expect(progress.line().hasPrefix("12s/45s+ load"))
+    }
+
     @Test func `the line says how far, how fast, how it ended, who leads and what is broken`() {
         let record = FaultRecord(
             id: 1,

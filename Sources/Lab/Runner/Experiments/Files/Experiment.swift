@@ -83,6 +83,12 @@ package struct Experiment: Sendable, Hashable {
     /// Whether it is an assessment, or has at least two minutes of load.
     package var isLong: Bool { self.disturbance == .assessment || self.duration >= 120_000_000_000 }
 
+    /// The length of the load, which a sequential schedule extends.
+    package var durationText: String {
+        let waits = self.isSequential && !self.steps.isEmpty
+        return SpanText.print(self.duration) + (waits ? " plus recovery time" : "")
+    }
+
     package var nemesis: Nemesis? {
         if case .nemesis(let nemesis) = self.disturbance { nemesis } else { nil }
     }

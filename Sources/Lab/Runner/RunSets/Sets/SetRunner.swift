@@ -26,8 +26,8 @@ package struct SetRunner: Sendable {
     package let directory: RunDirectory
     private let variants: [Variant]
     private let start: RunSet
-    /// The duration of one run's load, in nanoseconds.
-    private let duration: Int64
+    /// The duration of one run's load, in nanoseconds; nil if it depends on the cluster.
+    private let duration: Int64?
     private var isSoak = false
     /// The store of the run that is replayed.
     private var originalStore: String?
@@ -78,7 +78,7 @@ package struct SetRunner: Sendable {
         self.directory = try RunDirectory.create(told: options.directory, name: experiment.name)
         self.variants = variants
         self.start = set
-        self.duration = experiment.duration
+        self.duration = Self.fixedDuration(of: experiment)
         self.isSoak = untilViolation
     }
 
@@ -109,9 +109,14 @@ package struct SetRunner: Sendable {
         options.argument = try experiment.write(to: self.directory.file("\(experiment.name).yaml"))
         self.variants = [Variant(options: options)]
         self.start = set
-        self.duration = experiment.duration
+        self.duration = Self.fixedDuration(of: experiment)
         self.originalStore = recorded.store
         self.symptom = recorded.symptom
+    }
+
+    private static func fixedDuration(of experiment: Experiment) -> Int64? {
+        if experiment.isSequential || experiment.disturbance == .assessment { return nil }
+        return experiment.duration
     }
 
     private static func check(rounds: Int, variants: Int) throws {
@@ -164,7 +169,8 @@ package struct SetRunner: Sendable {
         func timeLeft() -> String {
             // The time to start, recover and check a cluster is unknown until a run has finished.
             guard typical > 0 else {
-                return "\(Self.text(ofTimeLeft: self.duration)) of load per run, plus setup"
+                guard let duration = self.duration else { return "no time estimate yet" }
+                return "\(Self.text(ofTimeLeft: duration)) of load per run, plus setup"
             }
             let left = min(1e18, typical * Double(set.planned) - Double(clock.now))
             return "\(self.isSoak ? "at most" : "about") \(Self.text(ofTimeLeft: Int64(left))) left"

@@ -10,7 +10,7 @@ extension Experiment {
     /// `3 faults, 6 clients, 20s`.
     package var size: String {
         "\(Figures.quantity(self.steps.count, "fault")), \(Figures.quantity(self.clients, "client")), "
-            + SpanText.print(self.duration)
+            + self.durationText
     }
 
     /// The smallest form of a resolved experiment that still fails.

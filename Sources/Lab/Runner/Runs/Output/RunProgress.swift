@@ -6,6 +6,8 @@ package struct RunProgress: Sendable, Equatable {
     package var elapsed: Int64
     /// How long the load lasts, in nanoseconds.
     package var duration: Int64
+    /// Whether the waits of a sequential schedule can still extend the load.
+    package var mayLastLonger = false
     /// Operations ended in the last second.
     package var operationsPerSecond: Double
     package var counts: RunRecorder.Counts
@@ -44,7 +46,8 @@ package struct RunProgress: Sendable, Equatable {
     }
 
     private func line(omitting omitted: ArraySlice<Detail>) -> String {
-        let total = self.board.phase == .load ? "/\(Self.seconds(self.duration))" : ""
+        let length = Self.seconds(self.duration) + (self.mayLastLonger ? "+" : "")
+        let total = self.board.phase == .load ? "/\(length)" : ""
         let active = self.board.active.map(\.title).joined(separator: ", ")
         let isViolated = self.board.violation != nil
         let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"

@@ -127,7 +127,7 @@ package struct RunSession: Sendable {
             "run \(self.directory.id): \(experiment.name) on \(cluster), seed \(seed)",
             "workload \(experiment.workload.kinds.map(\.rawValue).joined(separator: "+")), "
                 + "\(Figures.quantity(experiment.clients, "client")), \(experiment.rateText) op/s for "
-                + SpanText.print(experiment.duration),
+                + experiment.durationText,
         ]
         let flags = experiment.flags.map { "flag \($0.chosen(seed: seed).argument)" }
         let settings = experiment.settings.map { "setting \($0)".escapingControls }
@@ -270,6 +270,7 @@ package struct RunSession: Sendable {
                 counts: counts,
                 board: self.board.snapshot
             )
+            progress.mayLastLonger = self.experiment.isSequential
             progress.hasLeaders = !self.lacks.contains(.leader)
             progress.hasTerms = self.recorder.inspect(\.hasTerms)
             self.printer.show(progress)
