@@ -72,22 +72,45 @@ package enum Doctor {
                 )
             ]
         }
-        return Dictionary(grouping: FaultKind.allCases) {
-            capabilities.obstacle(toKind: $0) ?? ""
+        var supportedCount = 0
+        var inapplicable: [String] = []
+        var unsupported: [String: [String]] = [:]
+        for kind in FaultKind.allCases {
+            guard let obstacle = capabilities.obstacle(toKind: kind) else {
+                supportedCount += 1
+                continue
+            }
+            let needs = capabilities.sample(of: kind)?.requirements(hasEtcdAPI: cluster.hasEtcdAPI)
+            let missing = (needs ?? []).filter { capabilities.lack(of: $0) != nil }
+            if missing.contains(where: Self.inherentCapabilities.contains) {
+                inapplicable.append(kind.rawValue)
+            } else {
+                let advice = Self.commonAdvice(for: missing.first) ?? obstacle
+                unsupported[advice, default: []].append(kind.rawValue)
+            }
         }
-        .sorted { $0.key < $1.key }.map { obstacle, kinds in
-            obstacle.isEmpty
-                ? Finding(
-                    "faults",
-                    .ok,
-                    "\(kinds.count) of \(FaultKind.allCases.count) kinds are supported"
-                )
-                : Finding(
-                    "faults",
-                    .warn,
-                    "unsupported: " + kinds.map(\.rawValue).joined(separator: ", "),
-                    advice: obstacle
-                )
+        let total = FaultKind.allCases.count - inapplicable.count
+        var findings = [Finding("faults", .ok, "\(supportedCount) of \(total) kinds are supported")]
+        if !inapplicable.isEmpty {
+            let names = inapplicable.joined(separator: ", ")
+            findings.append(Finding("faults", .ok, "not applicable: \(names)"))
+        }
+        for (advice, kinds) in unsupported.sorted(by: { $0.key < $1.key }) {
+            let names = kinds.joined(separator: ", ")
+            findings.append(Finding("faults", .warn, "unsupported: \(names)", advice: advice))
+        }
+        return findings
+    }
+
+    /// No setting can add these to the software under test, so their lack is no warning.
+    private static let inherentCapabilities: [Capability] = [.etcdAPI, .builtInStore, .service]
+
+    /// All missing maintenance commands share one warning.
+    private static func commonAdvice(for capability: Capability?) -> String? {
+        switch capability {
+        case .command?, .namedOperation?:
+            "to use these, add commands to the key maintenance of the first service"
+        default: nil
         }
     }
 
