@@ -22,6 +22,8 @@ final class PacketRelay: SocketUser {
 
     /// Leaves the thread to timers and other sockets during a flood.
     private static let framesPerTurn = 64
+    /// In nanoseconds; the counters of an interface cost too much to read for each frame.
+    private static let dropCheckInterval: Int64 = 100_000_000
 
     nonisolated let network: ClusterNetwork
     private let fabric: LinkFabric
@@ -35,6 +37,8 @@ final class PacketRelay: SocketUser {
     /// By the addresses of their frames.
     private var lanes: [UInt64: Lane] = [:]
     private var lateness = RelayLateness()
+    private var drops = InterfaceDrops(interface: PacketRedirect.port)
+    private var dropCheck: Appointments.Appointment?
 
     init(_ network: ClusterNetwork, fabric: LinkFabric) {
         self.network = network
@@ -70,6 +74,8 @@ final class PacketRelay: SocketUser {
         let missing = wanted.subtracting(self.filters.keys)
         guard !missing.isEmpty else { return }
         try await self.open()
+        // A drop while no link was redirected was no packet of the relay's.
+        if self.filters.isEmpty, self.dropCheck == nil { _ = self.takeInterfaceDrops() }
         let used = Set(self.filters.values)
         let free = (1...wanted.count).filter { !used.contains($0) }
         let added = Dictionary(uniqueKeysWithValues: zip(missing, free))
@@ -89,6 +95,8 @@ final class PacketRelay: SocketUser {
     func close() {
         if let socket = self.socket { SocketLoop.remove(socket.descriptor, self.registration) }
         self.socket = nil
+        if let check = self.dropCheck { Appointments.shared.cancel(check) }
+        self.dropCheck = nil
     }
 
     @discardableResult
@@ -129,6 +137,22 @@ final class PacketRelay: SocketUser {
         // The kernel does not name the links of the dropped frames.
         guard let lastLane, let socket = self.socket else { return }
         if socket.takeOverflow() { self.noteLoss(on: lastLane) }
+        self.scheduleDropCheck(for: lastLane)
+    }
+
+    private func scheduleDropCheck(for lane: Lane) {
+        guard self.dropCheck == nil else { return }
+        let time = MonotonicClock.now() + Self.dropCheckInterval
+        self.dropCheck = Appointments.shared.make(at: time) {
+            self.dropCheck = nil
+            if self.takeInterfaceDrops() { self.noteLoss(on: lane) }
+        }
+    }
+
+    /// Whether the kernel has dropped a frame between the filters and the socket since the last call.
+    private func takeInterfaceDrops() -> Bool {
+        let table = try? Files.readText(InterfaceDrops.tablePath)
+        return self.drops.hasGrown(in: table ?? "")
     }
 
     private func noteWait(_ wait: Int64, on lane: Lane) {

@@ -10,16 +10,18 @@ import LabPlatform
 package struct PacketRedirect: Hashable, Sendable {
     /// The interface at which the relay reads and writes frames.
     package static let interface = "tap"
+    /// Its peer, to which the filters send the frames.
+    package static let port = "relay"
 
     /// The script that adds the veth pair to the bridge.
     ///
     /// The bridge must neither learn the senders' addresses at this port nor flood it.
     package static let setup = """
         ip -batch - <<END
-        link add relay gso_max_segs 1 up type veth peer name \(Self.interface)
+        link add \(Self.port) gso_max_segs 1 up type veth peer name \(Self.interface)
         link set \(Self.interface) arp off up
-        link set relay master hub
-        link set relay type bridge_slave learning off flood off mcast_flood off
+        link set \(Self.port) master hub
+        link set \(Self.port) type bridge_slave learning off flood off mcast_flood off
         END
         """
 
@@ -39,7 +41,7 @@ package struct PacketRedirect: Hashable, Sendable {
         self.batch(filters) { filter, place in
             """
             qdisc replace dev \(filter.device) clsact
-            filter add \(place) protocol ip u32 \(filter.match) action mirred egress redirect dev relay
+            filter add \(place) protocol ip u32 \(filter.match) action mirred egress redirect dev \(Self.port)
             """
         }
     }
@@ -51,7 +53,7 @@ package struct PacketRedirect: Hashable, Sendable {
 
     /// The script that prints the number of these filters that are in place.
     package static func counting(_ filters: [Self: Int]) -> String {
-        self.batch(filters) { "filter show \($1)" } + " | grep 'device relay' | wc -l"
+        self.batch(filters) { "filter show \($1)" } + " | grep 'device \(Self.port)' | wc -l"
     }
 
     private static func batch(
