@@ -22,6 +22,8 @@ package struct RoleTracker: Sendable {
     package private(set) var term: UInt64 = 0
     /// The earliest time at which the last change can have happened: the start of the poll before it.
     package private(set) var changedAfter: Int64?
+    /// Whether the last leader counted without a promotion: it restarted with the role, or had an older claim.
+    package private(set) var mayBeStale = false
     /// The leader is last.
     private var claimants: [String] = []
     /// The members that have had no other role since a restart, with their failed role commands.
@@ -68,6 +70,7 @@ package struct RoleTracker: Sendable {
         guard let leader = self.leader, leader != self.lastLeader else { return }
         self.lastLeader = leader
         self.term += 1
+        self.mayBeStale = leader != member || !self.hasFollowed(leader)
     }
 
     private mutating func addClaimant(_ member: String) {

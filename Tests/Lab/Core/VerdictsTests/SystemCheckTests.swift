@@ -259,6 +259,15 @@ import Verdicts
         #expect(judgement.outcome.violations.map(\.kind) == [.lostWrite])
     }
 
+    @Test func `an older claim that counts again may be stale`() {
+        var tracker = RoleTracker()
+        tracker.take(.role("master"), from: "a")
+        tracker.take(.role("master"), from: "b")
+        #expect(tracker.leader == "b" && !tracker.mayBeStale)
+        tracker.take(.unknown, from: "b")
+        #expect(tracker.leader == "a" && tracker.mayBeStale)
+    }
+
     @Test func `a promoted member leads, and a restarted former leader does not`() {
         var tracker = RoleTracker()
         let answers: [(String, RoleTracker.Answer)] = [

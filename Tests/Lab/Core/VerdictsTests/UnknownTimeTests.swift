@@ -138,6 +138,15 @@ import Verdicts
         #expect(run.course.outages[0].recovery == nil)
     }
 
+    @Test(arguments: [(true, "n1", 0), (false, "n1", 2), (true, "n3", 2)])
+    func `a stale claim within a term is no election`(isStale: Bool, next: String, count: Int) {
+        var run = self.system(failing: 0..<0)
+        let claim = LeaderEvent(member: "n2", term: 3, mayBeStale: isStale)
+        run.history.events.append(claim.event(at: 4_000 * Self.millisecond))
+        run.leads(next, 4, at: 9_000)
+        #expect(run.course.elections.count == count)
+    }
+
     /// Its halves may be a short and a long election, or two long ones.
     @Test(arguments: [0, 1])
     func `a claimant that never serves may divide an election`(shortElections: Int) throws {

@@ -9,23 +9,35 @@ package struct LeaderEvent: RunEvent {
     package var term: Int64
     /// For roles, the longest time by which the change can precede the event, in nanoseconds.
     var lag: Int64?
+    /// For roles, whether the member counts as the leader although no promotion was seen.
+    var mayBeStale: Bool
 
-    package init(member: String, term: some BinaryInteger, lag: Int64? = nil) {
+    package init(
+        member: String,
+        term: some BinaryInteger,
+        lag: Int64? = nil,
+        mayBeStale: Bool = false
+    ) {
         self.member = member
         self.term = Int64(clamping: term)
         self.lag = lag
+        self.mayBeStale = mayBeStale
     }
 
     package init(_ event: LabEvent) {
         self.member = event["member"] ?? ""
         self.term = event.number("term") ?? 0
+        self.mayBeStale = event.flag("mayBeStale")
         if let lag: Int64 = event.number("lag"), (0...History.times.upperBound).contains(lag) {
             self.lag = lag
         }
     }
 
     package var fields: [LabEvent.Field] {
-        .present(["member": self.member, "term": self.term, "lag": self.lag])
+        .present([
+            "member": self.member, "term": self.term, "lag": self.lag,
+            "mayBeStale": self.mayBeStale,
+        ])
     }
 }
 

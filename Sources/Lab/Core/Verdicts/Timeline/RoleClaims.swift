@@ -19,6 +19,7 @@ struct RoleClaims: LeaderEvidence {
     private let states: ClusterStates
     private let requests: LoadRequests
     private let end: Int64
+    private let staleClaims: StaleClaims
     private let writes: Acknowledgements
     /// The acknowledged writes, each from its call to its response, in order of their calls.
     private let served: [Range<Int64>]
@@ -40,6 +41,7 @@ struct RoleClaims: LeaderEvidence {
         self.states = states
         self.requests = requests
         self.end = end
+        self.staleClaims = StaleClaims(in: history, states)
         self.writes = OutageSearch(for: .write, in: requests, majority: majority)
             .acknowledgements(vacancies: [])
         self.served = requests.sent.filter { history.acknowledges($0, as: .write) }
@@ -68,9 +70,8 @@ struct RoleClaims: LeaderEvidence {
                 let endsWithPoll = states.state(at: time.upperBound).isAwake(report.member)
                 let lastPoll = endsWithPoll ? [self.poll(before: report.time.upperBound)] : []
                 let impaired = self.impairedTimes(of: span)
-                span.unknown = (impaired + self.failures(of: span) + lastPoll).merged.parts(
-                    of: time
-                )
+                let doubts = self.failures(of: span) + self.contestedTimes(of: span)
+                span.unknown = (impaired + doubts + lastPoll).merged.parts(of: time)
                 self.impairments += impaired
                 self.spans.append(span)
             }
@@ -88,13 +89,14 @@ struct RoleClaims: LeaderEvidence {
             let stop = new?.time.lowerBound ?? self.end
             let time = self.loss(of: old, before: stop)..<stop
             guard new != nil || !time.isEmpty else { return nil }
+            let isSameTerm = self.continues(old, as: new)
             return Election(
                 oldLeader: old.member,
                 newLeader: new?.member,
                 term: new?.term,
-                isSameTerm: new?.member == old.member && new?.term == old.term,
+                isSameTerm: isSameTerm,
                 reusesTerm: false,
-                newTerms: max(0, (new ?? old).term &- old.term),
+                newTerms: isSameTerm ? 0 : max(0, (new ?? old).term &- old.term),
                 time: time,
                 counted: majority.pieces(of: time),
                 isCutShort: majority.touchesRestore(time),
@@ -103,6 +105,19 @@ struct RoleClaims: LeaderEvidence {
                     .count,
                 error: Self.resolution
             )
+        }
+    }
+
+    private func continues(_ old: LeaderSpan, as new: LeaderSpan?) -> Bool {
+        guard let new, new.member == old.member else { return false }
+        return self.staleClaims.original(of: new.term) == self.staleClaims.original(of: old.term)
+    }
+
+    /// The parts of a stale claim in which the leader that it interrupts may have served the writes.
+    private func contestedTimes(of claim: LeaderSpan) -> [Range<Int64>] {
+        guard let rival = self.staleClaims.rivals[claim.term] else { return [] }
+        return self.states.periods(within: claim.time) {
+            $0.isAwake(rival) && !$0.isInMinority(rival)
         }
     }
 

@@ -60,6 +60,8 @@ package struct LeaderChange: Codable, Hashable, Sendable {
     package var term: UInt64
     /// For roles, the longest time by which the change can precede `time`.
     package var lag: Int64?
+    /// See `RoleTracker.mayBeStale`.
+    package var mayBeStale: Bool?
 
     package init(time: Int64, member: String, term: UInt64) {
         self.time = time
@@ -296,6 +298,7 @@ package final class Observer: Sendable {
                 return
             }
             if let earliest = state.roles?.changedAfter { leader.lag = leader.time - earliest }
+            if !leader.member.isEmpty { leader.mayBeStale = state.roles?.mayBeStale }
             state.leader = leader
             // Under the lock, so that a change cannot overtake the one before it.
             self.broadcast.send(leader)

@@ -60,7 +60,12 @@ actor RunEvents {
         case .leader(let change):
             self.board.leads(change.member, term: Int64(clamping: change.term))
             self.recorder.record(
-                LeaderEvent(member: change.member, term: change.term, lag: change.lag),
+                LeaderEvent(
+                    member: change.member,
+                    term: change.term,
+                    lag: change.lag,
+                    mayBeStale: change.mayBeStale ?? false
+                ),
                 at: change.time - self.recorder.clock.origin
             )
         case .fault(let record): self.take(record)
