@@ -71,6 +71,12 @@ package struct ClusterUp: Sendable {
             let status = try await self.join(directory)
             return Self.result(status, wasUp: true, since: begun)
         }
+        let status = try await self.start(in: directory)
+        return Self.result(status, wasUp: false, since: begun)
+    }
+
+    /// Starts a cluster that has no supervisor, and cleans up after a failure.
+    private func start(in directory: ClusterDirectory) async throws -> ClusterStatus {
         if case .stale(let record) = directory.supervision() {
             self.progress(
                 "cleaning up after a killed supervisor (pid \(record.supervisor.pid))"
@@ -116,7 +122,7 @@ package struct ClusterUp: Sendable {
             }
             let status = try await self.launch(cluster, in: directory, reservation, units)
             if cluster.backups != nil { try await directory.client.send(.startBackups) }
-            return Self.result(status, wasUp: false, since: begun)
+            return status
         } catch {
             if needsUndo {
                 await self.undo(directory, hadData: hadData, keepsLogs: !Task.isCancelled)
