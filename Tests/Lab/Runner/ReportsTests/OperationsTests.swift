@@ -19,7 +19,7 @@ import Verdicts
             self.report.sentence == "Holds: 2 of 2 expectations met in 200 operations. "
                 + "The fault took effect and was healed. All 6 cluster operations completed. "
                 + "The store went from etcd 3.5.16 to ternd (as etcd 3.6.14). "
-                + "The restore rolled back 20 acknowledged writes, which is not a violation. "
+                + "The restore rolled back 20 acknowledged writes spanning 1.90 s, which is not a violation. "
                 + "Service resumed 3.00 s after the request. "
                 + "1 watcher silently missed the rollback."
         )
@@ -48,6 +48,7 @@ import Verdicts
             "Restore at 13.000 s", "after 3.00 s", "of 1 that resumed", "client c2", "atch-up",
             "850 ms", "12.000–15.000 s", "new cluster", "from the request at 12.000 s",
             "no writes for 3.00 s", "2.00 ms after it", "ault or operation",
+            "acknowledged over 1.90 s",
         ]
         for part in shown { #expect(text.contains(part), "no \(part)") }
         // After a backup, no member has to catch up.

@@ -80,7 +80,11 @@ extension [RestoreOutcome] {
         guard !self.isEmpty else { return "" }
         let subject = self.count == 1 ? "The restore" : "The \(self.count) restores"
         let count = self.reduce(0) { $0 + $1.lostWrites.count }
-        let lost = Figures.quantity(count, "acknowledged write")
+        var lost = Figures.quantity(count, "acknowledged write")
+        if let longest = self.compactMap(\.lostTime).max(), longest > 0 {
+            let span = SpanText.rounded(longest)
+            lost += self.count == 1 ? " spanning \(span)" : " spanning at most \(span) per restore"
+        }
         let remark = count == 0 ? "" : ", which is not a violation"
         var sentences = ["\(subject) rolled back \(lost)\(remark)."]
         let times = self.compactMap(\.timeToResume)

@@ -32,6 +32,10 @@ struct RestoreWords {
             restore.bump > 0 ? "bumped by \(Figures.count(Int(restore.bump)))" : "no bump",
             restore.compacted ? "marked compacted" : "",
         ]
+        var acknowledged = "acknowledged"
+        if let time = self.outcome.lostTime, time > 0 {
+            acknowledged += " over \(SpanText.rounded(time))"
+        }
         let resumed = self.outcome.timeToResume
         let start = self.outcome.requestTime.map {
             "the request at \(self.report.clock.moment($0))"
@@ -45,7 +49,7 @@ struct RestoreWords {
             .init(
                 name: "writes rolled back",
                 value: Figures.count(self.outcome.lostWrites.count),
-                note: "acknowledged, but not in the backup"
+                note: "\(acknowledged), but not in the backup"
             ),
             .init(
                 name: "service resumed",
