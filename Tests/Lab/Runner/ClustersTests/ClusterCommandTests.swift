@@ -139,6 +139,22 @@ import Testing
         #expect(result.output.contains("fail  cluster") && result.output.contains("absent"))
     }
 
+    @Test func `doctor says that it did not run a system's commands`() async throws {
+        let keys = "system: {name: s, client: [sh], services: [{name: db, command: [sh]}]}"
+        let file = try self.file("apiVersion: tern/v1\nkind: Cluster\nname: lab\n\(keys)\n")
+        let result = try await self.tern(["doctor", file])
+        #expect(result.output.contains("its commands exist, but were not run"), "\(result.output)")
+    }
+
+    @Test func `doctor advises another launcher in a container without systemd`() async throws {
+        let result = try await self.tern(
+            ["doctor", "three", "--launcher", "systemd"],
+            ["container": "podman", "PATH": self.directory.path]
+        )
+        #expect(result.status == 3, "\(result.errors)")
+        #expect(result.output.contains("use --launcher process"))
+    }
+
     @Test func `doctor passes here, and says what to do where etcd is missing`() async throws {
         let fine = try await self.tern(["doctor"])
         #expect(fine.status == 0, "\(fine.output)")

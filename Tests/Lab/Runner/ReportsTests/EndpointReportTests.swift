@@ -96,6 +96,20 @@ import Verdicts
         #expect(report.text(as: .html).contains("TCP check took api3 out after 3.00 s."))
     }
 
+    @Test(arguments: [19_400, 19_700, nil] as [Int64?])
+    func `an apiserver has recovered when the endpoint takes it back`(_ time: Int64?) throws {
+        var run = try self.run()
+        try run.fault("kill api3", on: ["api3"], 18_500..<19_000)
+        run.add(EndpointEvent(.down, of: "api3"), at: 18_700)
+        if let time { run.add(EndpointEvent(.up, of: "api3"), at: time) }
+        let course = run.report(through: ["endpoint", "api3"]).judgement.course
+        let kills = course.outages.filter { course.faults[$0.fault].resolved == ["api3"] }
+        let outage = try #require(kills.first)
+        let healed = try #require(course.faults[outage.fault].end)
+        let expected: Int64? = time.map { $0 * 1_000_000 - healed }
+        #expect(outage.recovery == expected)
+    }
+
     @Test func `a load on the members has no figure for the endpoint`() throws {
         let report = try self.run(["apiservers": ""]).report(scattered: Self.fault)
         #expect(try #require(report.assessment.endpoint).failedRequests == nil)
