@@ -30,19 +30,21 @@ extension ResolvedCluster {
     }
 
     /// The action that `tern down -v` asks the user to confirm.
-    package var deletionText: String {
+    package func deletionText(keepsBackups: Bool) -> String {
         guard self.backsUpLocally else {
             // The hosts also lose the backups of a timer that the cluster file no longer has.
             return
                 "Delete these units, their data, and any backups in \(self.backupDirectory) on their hosts"
         }
-        guard self.backups != nil else { return "Delete these units and their data" }
+        guard self.backups != nil, !keepsBackups else { return "Delete these units and their data" }
         return "Delete these units, their data, and all backups in \(self.backupDirectory)"
     }
 
     /// The directory of `ternctl snapshot rotate`.
     package var snapshotDirectory: String { "\(self.backupDirectory)/snapshots" }
     package var latestBackupPath: String { "\(self.snapshotDirectory)/latest.db" }
+    package var backupSeriesPath: String { "\(self.snapshotDirectory)/series.json" }
+    package var backupMetricsPath: String { "\(self.backupDirectory)/backup.prom" }
 
     /// The dot keeps the name apart from those of members.
     package var backupServiceName: String { "\(self.unitPrefix).backup.service" }

@@ -29,8 +29,8 @@ package struct ClusterDown: Sendable {
 
         /// Whether the cluster can be started again.
         var hasData = true
-        /// Whether the cluster has a backup timer.
-        var hasBackups = false
+        /// Whether `tern down -v` would delete the backups of a timer.
+        var hasDeletableBackups = false
 
         init(name: String) {
             self.name = name
@@ -57,6 +57,15 @@ package struct ClusterDown: Sendable {
         self.catalog = catalog
     }
 
+    /// Whether the timer's backups outlast the data, because the user chose their directory.
+    package var keepsBackups: Bool {
+        guard let cluster = try? self.directory.cluster(), cluster.backsUpLocally else {
+            return false
+        }
+        let paths = [cluster.backupDirectory, cluster.snapshotDirectory]
+        return !self.catalog.owns(self.directory) || paths.contains(where: Files.isLink)
+    }
+
     /// Ends the supervisor and all it owns; with `deletesData` removes data, logs and definition too.
     ///
     /// Does what is still to be done after a crash, or a part of it done before, and nothing when
@@ -70,7 +79,7 @@ package struct ClusterDown: Sendable {
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
         var result = Result(name: name ?? "")
         result.hasData = !deletesData
-        result.hasBackups = cluster?.backups != nil
+        result.hasDeletableBackups = cluster?.backups != nil && !self.keepsBackups
         if deletesData, cluster?.hasForeignUnits == true {
             throw ControlError(
                 "the lab does not delete the data of units that it did not render; forget the cluster"
@@ -278,13 +287,7 @@ package struct ClusterDown: Sendable {
                 result.add(.deleted, ["data of \(name)"])
             }
         }
-        for path in cluster.localBackupStorage where Files.exists(path) {
-            try Files.remove(path)
-            result.add(.deleted, ["backups in \(path)"])
-        }
-        if cluster.backsUpLocally, Files.exists(cluster.backupDirectory) {
-            result.kept.append("backups of an earlier timer in \(cluster.backupDirectory)")
-        }
+        try self.deleteBackups(of: cluster, &result)
         // The catalog's own data directory is deleted whole.
         let isOwn = self.catalog.owns(self.directory)
         for path in cluster.localStorage
@@ -292,6 +295,23 @@ package struct ClusterDown: Sendable {
             && (try? Files.list(path).isEmpty) == false
         {
             result.kept.append("other files in \(path)")
+        }
+    }
+
+    private func deleteBackups(of cluster: ResolvedCluster, _ result: inout Result) throws {
+        let path = cluster.backupDirectory
+        guard cluster.backsUpLocally, Files.exists(path) else { return }
+        if cluster.backups == nil {
+            result.kept.append("backups of an earlier timer in \(path)")
+        } else if self.keepsBackups {
+            // The next cluster must not take these backups for its own.
+            try Files.remove(cluster.backupSeriesPath)
+            try Files.remove(cluster.backupMetricsPath)
+            if Files.isLink(cluster.latestBackupPath) { try Files.remove(cluster.latestBackupPath) }
+            result.kept.append("backups in \(path)")
+        } else {
+            try Files.remove(path)
+            result.add(.deleted, ["backups in \(path)"])
         }
     }
 

@@ -82,7 +82,7 @@ package enum ClusterText {
             let unfinished = result.unfinishedOperation.map {
                 ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
             }
-            let files = result.hasBackups ? "data and backups" : "data"
+            let files = result.hasDeletableBackups ? "data and backups" : "data"
             let hint =
                 result.kept.isEmpty || !result.hasData
                 ? []

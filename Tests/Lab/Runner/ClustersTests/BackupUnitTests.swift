@@ -56,7 +56,7 @@ import Testing
         (Self.remote, "backups in /var/lib/tern-lab/lab/tern-backups"),
     ])
     func `the question before a deletion names the backups`(keys: String, words: String) throws {
-        #expect(try self.cluster(keys).deletionText.contains(words))
+        #expect(try self.cluster(keys).deletionText(keepsBackups: false).contains(words))
     }
 
     @Test(arguments: ["backup @latest", "restore @latest"])
@@ -68,6 +68,9 @@ import Testing
         #expect(try obstacle("members: 1\nbackups: {}").isEmpty)
         #expect(try obstacle("members: 1").contains("the key backups"))
         #expect(try obstacle("\(Self.remote)\nbackups: {}").contains("on the members' hosts"))
+        let installed = try self.cluster("members: 1\nbackups: {}").capabilities(.runOnInstalled)
+        let refusal = try #require(installed.obstacle(to: fault))
+        #expect(refusal.contains("installed cluster"))
         #expect(fault.mappingPaths { "/\($0)" } == fault)
     }
 }

@@ -34,7 +34,7 @@ package struct BackupCommand: Sendable {
             flags.append(ServerFlag("password-file", ClusterSecrets(cluster).passwordFile))
         }
         flags += [
-            ServerFlag("metrics-file", "\(cluster.backupDirectory)/backup.prom"),
+            ServerFlag("metrics-file", cluster.backupMetricsPath),
             ServerFlag("metrics-job", cluster.unitPrefix),
             ServerFlag("max-age", SpanText.whole(schedule.period * 3)),
         ]

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Clusters
 import Glibc
 import LabPlatform
@@ -6,17 +6,19 @@ import Launchers
 import Platform
 
 /// Runs the backups of a cluster file: through the timer unit under systemd, and by itself otherwise.
-actor BackupTimer {
+package actor BackupTimer {
     private var loop: Task<Void, any Error>?
     private var watch: Task<Void, any Error>?
     private var latestName: String?
     /// The monotonic time at which the newest backup was first seen.
     ///
     /// It is after the backup was complete, and before the next restore.
-    private(set) var latestTime: Int64?
+    package private(set) var latestTime: Int64?
     /// When the watch began or last saw a new backup.
     private var lastProgress: ContinuousClock.Instant?
     private var hasFailed = false
+
+    package init() {}
 
     func start(for roster: Roster, journal: SupervisorJournal) async throws {
         let cluster = await roster.cluster
@@ -39,20 +41,25 @@ actor BackupTimer {
                     journal.write("saved the backup \(try await Self.backUp(roster.cluster))")
                 } catch {
                     journal.write("\(error)")
-                    self.hasFailed = true
+                    self.noteFailure()
                 }
             }
         }
     }
 
+    package func noteFailure() { self.hasFailed = true }
+
     /// A backup in progress ends with the supervisor.
-    func stop() {
+    package func stop() {
         self.loop?.cancel()
         self.watch?.cancel()
     }
 
     /// A sentence for the status while the timer on this machine saves no backups.
-    func warning(for cluster: ResolvedCluster) -> String? {
+    package func warning(
+        for cluster: ResolvedCluster,
+        at now: ContinuousClock.Instant = .now
+    ) -> String? {
         guard let schedule = cluster.backups, let lastProgress = self.lastProgress else {
             return nil
         }
@@ -62,12 +69,12 @@ actor BackupTimer {
             : "\(cluster.stateDirectory)/supervisor.log"
         if self.hasFailed { return "the timer's last backup failed; see \(log)" }
         let limit: Duration = schedule.period * 3
-        guard lastProgress.duration(to: .now) > limit else { return nil }
+        guard lastProgress.duration(to: now) > limit else { return nil }
         return "the timer has saved no backup for three periods; see \(log)"
     }
 
     /// Polls the link, because systemd does not tell the supervisor of its backups.
-    private func watchLatest(of cluster: ResolvedCluster) {
+    package func watchLatest(of cluster: ResolvedCluster) {
         guard self.watch == nil else { return }
         self.lastProgress = ContinuousClock.now
         self.watch = Task {
@@ -131,7 +138,7 @@ actor BackupTimer {
     /// The earlier ones stay.
     static func startNewSeries(of cluster: ResolvedCluster) async throws {
         guard cluster.backups != nil else { return }
-        let record = "\(cluster.snapshotDirectory)/series.json"
+        let record = cluster.backupSeriesPath
         guard !cluster.backsUpLocally else { return try Files.remove(record) }
         for installer in try cluster.installers()
         where installer.hasBackupTimer && !installer.isFormer {

@@ -12,6 +12,9 @@ struct DownCommand: AsyncParsableCommand {
             Data and logs are kept for the next tern up, unless --volumes is given. Nothing is \
             deleted while any process uses a member's data. On an installed or remote cluster, \
             --volumes asks first.
+
+            --volumes also deletes the timer's backups, unless they are in a directory that \
+            you chose with stateDirectory or a symbolic link.
             """,
         example: "tern down five --volumes"
     )
@@ -49,7 +52,8 @@ struct DownCommand: AsyncParsableCommand {
                 if let cluster = try? directory.cluster(), self.volumes, cluster.protectsData,
                     !cluster.hasForeignUnits
                 {
-                    try self.consent.value.require(cluster.deletionText, on: cluster)
+                    let action = cluster.deletionText(keepsBackups: down.keepsBackups)
+                    try self.consent.value.require(action, on: cluster)
                 }
                 if !self.volumes { try self.consent.value.requireToStop(in: directory) }
                 let result = try await catalog.withLock(on: directory, progress: note) {
