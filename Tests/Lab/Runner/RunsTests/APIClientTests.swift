@@ -13,7 +13,7 @@ import Verdicts
         let shell = try Shell(
             experiment:
                 "workload: {kind: api, keys: 2, pageSize: 1}\nrate: 30\nclients: 4\nclientTimeout: 5s\nduration: 8s\n"
-                + "schedule: [{at: 3s, fault: kill @leader, for: 1s}]\nexpectations: {linearizable: true, watch: true}",
+                + "sequential: true\nschedule: [{at: 3s, fault: kill @leader, for: 1s}]\nexpectations: {linearizable: true, watch: true}",
             cluster: "cluster.yaml"
         )
         try shell.write(

@@ -202,6 +202,7 @@ struct ClockAndPointTests {
             workload: {kind: lease, ttl: 100}
             rate: 100
             duration: 3s
+            sequential: true
             expectations: {lease: true}
             schedule:
             - {at: 500ms, fault: clock n1 +1h}

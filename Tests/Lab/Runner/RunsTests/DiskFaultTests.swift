@@ -26,7 +26,10 @@ import Verdicts
     @Test(arguments: ["etcd", "tern"])
     func `a store that syncs survives a blackout and a failed sync`(_ store: String) async throws {
         let failure = "- {at: 2s, fault: failed-sync n1, for: 1s}"
-        let shell = try Shell(experiment: Self.blackouts + failure, cluster: "one.yaml")
+        let shell = try Shell(
+            experiment: "sequential: true\n" + Self.blackouts + failure,
+            cluster: "one.yaml"
+        )
         try shell.write(Self.cluster(), to: "one.yaml")
         let faults = try await shell.run(store: store).faults
         #expect(faults.map(\.outcome) == [.effective, .effective])
@@ -109,7 +112,7 @@ import Verdicts
     @Test func `the peers notice a power loss only by their election timeout`() async throws {
         let shell = try Shell(
             experiment:
-                "rate: 20\nduration: 3s\nschedule: [{at: 200ms, fault: power-loss @leader, for: 1s}]\nflags: {election-timeout: 3000}"
+                "rate: 20\nduration: 3s\nsequential: true\nschedule: [{at: 200ms, fault: power-loss @leader, for: 1s}]\nflags: {election-timeout: 3000}"
         )
         let course = RunCourse(of: try await shell.run(store: "tern"))
         let fault = try #require(course.faults.first)

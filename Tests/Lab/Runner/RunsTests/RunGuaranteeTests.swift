@@ -8,7 +8,7 @@ import Testing
 
 /// Whole runs whose watches, leases and users are judged, on real processes that lose their leader.
 ///
-/// On a busy machine etcd takes three seconds to find another one, and some must be left to judge.
+/// The schedules are sequential, so a long election does not shorten the load after it.
 @Suite(.serialized) struct RunGuaranteeTests {
     private func run(
         _ experiment: String,
@@ -28,6 +28,7 @@ import Testing
             workload: {kind: watch, keys: 8\(weights)}
             rate: 120
             duration: 9s
+            sequential: true
             schedule: [{at: 1s, fault: kill @leader, for: 1s}]
             expectations: {linearizable: true, watch: true}
             """,
@@ -60,6 +61,7 @@ import Testing
             workload: {kind: lease, ttl: 1}
             rate: 120
             duration: 11s
+            sequential: true
             schedule: [{at: 1s, fault: kill @leader, for: 1s}]
             expectations: {linearizable: true, watch: true, lease: true}
             """,
@@ -85,6 +87,7 @@ import Testing
             seed: 1
             rate: 50
             duration: 12s
+            sequential: true
             schedule: [{at: 1s, fault: kill @leader, for: 1s}]
             """,
             store: "tern",

@@ -25,7 +25,7 @@ import Verdicts
         async throws
     {
         let place = try Shell()
-        let result = try await place.tern(["run", "quick", "--seed", "7"])
+        let result = try await place.tern(["run", "quick", "--seed", "7", "--duration", "16s"])
         #expect(result.status == 0, "\(result.output)\(result.errors)")
         #expect(result.verdict.hasPrefix("Holds: "))
         #expect(result.output.contains("rerun   tern run quick --seed 7"))

@@ -84,7 +84,7 @@ import Verdicts
 
     @Test func `a restore is checked beside a program that writes`() async throws {
         let shell = try self.shell(
-            "duration: 4s\nschedule: [{at: 1s, fault: backup b.db}, {at: 2s, fault: restore b.db}]"
+            "duration: 4s\nsequential: true\nschedule: [{at: 1s, fault: backup b.db}, {at: 2s, fault: restore b.db}]"
         )
         let script = "while :; do '\(try BuiltTool.path("ternctl"))' put own value; sleep 0.1; done"
         #expect(try await shell.expect(0, "run try.yaml", script: script).contains("rolled back"))

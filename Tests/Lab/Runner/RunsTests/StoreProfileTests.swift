@@ -34,7 +34,7 @@ import Verdicts
         let shell = try Shell()
         let output = try await shell.expect(
             0,
-            "run \(self.example)/experiment.yaml",
+            "run \(self.example)/experiment.yaml --duration 14s",
             with: self.path()
         )
         #expect(output.contains("otherstore 0.9.1") && output.contains("lacks hashes"))

@@ -87,9 +87,16 @@ import Testing
         // Debian's redis-tools has the server under another name, and starts no service.
         let server = try #require(Executables.find("redis-check-rdb"), "run scripts/prepare test")
         #expect(symlink(server, shell.path("redis-server")) == 0)
+        // After a split vote, the sentinels wait four seconds.
+        let example = "\(BuiltTool.repository())/examples/redis"
+        let experiment = try Files.readText("\(example)/failover.yaml")
+            .replacing("./", with: "\(example)/")
+            .replacing("for: 7s", with: "for: 13s")
+            .replacing("duration: 12s", with: "duration: 18s")
+        try shell.write(experiment, to: "failover.yaml")
         let result = try await shell.tern(
             "run",
-            "\(BuiltTool.repository())/examples/redis/failover.yaml",
+            "failover.yaml",
             with: ["PATH": "\(shell.scratch.path):/usr/bin:/bin"]
         )
         #expect(

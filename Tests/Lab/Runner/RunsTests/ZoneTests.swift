@@ -11,7 +11,7 @@ import Verdicts
     {
         let shell = try Shell(
             experiment:
-                "rate: 50\nduration: 3s\nschedule:\n- {at: 500ms, fault: 'isolate @zone:a', for: 1s}",
+                "rate: 50\nduration: 3s\nsequential: true\nschedule:\n- {at: 500ms, fault: 'isolate @zone:a', for: 1s}",
             cluster: "zoned.yaml"
         )
         try shell.write(Self.head + "zones: {names: [a, b], roundTrip: 40ms}", to: "zoned.yaml")

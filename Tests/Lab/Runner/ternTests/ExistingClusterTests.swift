@@ -66,8 +66,9 @@ import Testing
         let foreign = Task { await Self.disturb(etcdctl) }
         defer { foreign.cancel() }
         try await Shell.use { shell in
+            // Each split vote takes up to two seconds, and the load must outlast several.
             let command =
-                try self.command(with: "quick", fixture.clientURLs) + ["--duration", "4s"]
+                try self.command(with: "quick", fixture.clientURLs) + ["--duration", "16s"]
             async let running = shell.tern(command)
             #expect(
                 try await eventually {

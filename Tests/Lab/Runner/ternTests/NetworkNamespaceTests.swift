@@ -112,6 +112,7 @@ import Testing
         try await self.run(
             #"""
             experiment 3s '{at: 500ms, fault: "lossy @leader @followers 10%", for: 1s}' >try.yaml
+            echo 'sequential: true' >>try.yaml
             exits 64 run try.yaml
             shows 'packet loss needs "links: netns"'
             exits 0 run try.yaml --cluster lab.yaml --out run

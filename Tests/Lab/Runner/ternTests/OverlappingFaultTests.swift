@@ -25,7 +25,7 @@ import Testing
         try await Shell.use { shell in
             let steps = (0..<4).map { "- {at: \(100 + $0)ms, fault: kill n1, for: 1ms}\n" }
             try shell.write(
-                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 10s\n"
+                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 16s\n"
                     + "rate: 20\ncanary: false\nschedule:\n" + steps.joined(),
                 to: "try.yaml"
             )

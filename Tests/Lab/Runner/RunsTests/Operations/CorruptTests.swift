@@ -25,7 +25,8 @@ import Verdicts
     ) async throws {
         let experiment = """
             rate: 50
-            duration: 8s
+            duration: 5s
+            sequential: true
             clientPinning: [n3]
             schedule:
             - {at: 2s, fault: corrupt n1 snapshot}

@@ -21,7 +21,7 @@ import Verdicts
 
     @Test func `a run with a replacement and a restore holds`() async throws {
         let rest =
-            "- {at: 500ms, fault: compact}\n- {at: 2s, fault: restore first.db}\nduration: 8s"
+            "- {at: 500ms, fault: compact}\n- {at: 2s, fault: restore first.db}\nsequential: true\nduration: 5s"
         let shell = try Shell(experiment: Self.replacement + rest, cluster: "ops.yaml")
         try shell.writeCluster(members: "3")
         let history = try await shell.run(store: "tern")

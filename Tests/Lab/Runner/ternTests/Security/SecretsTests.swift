@@ -78,6 +78,7 @@ import Testing
         canary: false
         clients: 3
         duration: 3s
+        sequential: true
         schedule: [{at: 500ms, fault: kill n1, for: 500ms}]
         """
 

@@ -76,6 +76,7 @@ import Testing
             exits 0 doctor lab.yaml
             experiment 9s '{at: 1s, fault: "kill @leader", for: 2s}' \
                 '{at: 5s, fault: "isolate @leader", for: 2s}' >short.yaml
+            echo 'sequential: true' >>short.yaml
             exits 0 run short.yaml --cluster lab.yaml
             hosts_clean
             ssh host3 'rm /usr/lib*/*/liblmdb.so.0'

@@ -9,6 +9,7 @@ import Testing
             """
             experiment 4s '{at: 0.5s, fault: "kill @leader", for: 0.5s}' \\
                 '{at: 2.5s, fault: "pause @any", for: 0.5s}' >short.yaml
+            echo 'sequential: true' >>short.yaml
             exits 0 run short.yaml --launcher \(bed.rawValue) --store \(store) --out run
             shows 'rerun .* --launcher \(bed.rawValue)'
             grep -q 'is frozen' run/history.jsonl
