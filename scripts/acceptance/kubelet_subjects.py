@@ -1,6 +1,7 @@
 """One pod under a real kubelet, and its copy in the lab, behind the same interface."""
 import dataclasses
 import datetime
+import enum
 import json
 import pathlib
 import re
@@ -11,6 +12,13 @@ from typing import Any
 import kubeadm
 from kubelet_node import CTR
 from virtual_machine import Machine
+
+
+class Ending(enum.Enum):
+    CRASH = "crash by SIGKILL"
+    TERMINATED = "exit within a probe's grace period"
+    KILLED = "SIGKILL after a probe's grace period"
+    UNPLANNED = "unplanned exit"
 
 
 @dataclasses.dataclass
@@ -25,6 +33,12 @@ class Life:
     # The lab's are measured. The kubelet's are from its log, because emulation delays its actions.
     grace: float = 0
     backoff: float = 0
+
+    @property
+    def ending(self) -> Ending:
+        if self.probe_kill is None:
+            return Ending.CRASH if self.got_sigkill else Ending.UNPLANNED
+        return Ending.KILLED if self.got_sigkill else Ending.TERMINATED
 
 
 def complete_lines(path: pathlib.Path) -> list[str]:
@@ -61,7 +75,7 @@ class Pod:
 
     def containers(self) -> dict[str, Life]:
         """The pod's containers by their IDs, without the sandbox, which starts first."""
-        own = {entry["event"]["Data"] for entry in self.log() if "PLEG" in entry["msg"]}
+        own = {entry["event"]["Data"] for entry in self.log() if entry["msg"] == "SyncLoop (PLEG): event for pod"}
         found = {}
         for line in complete_lines(self.machine.share / "events.log"):
             match = re.fullmatch(r"(\S+ \S+) \+0000 UTC k8s.io /tasks/(start|exit) (.*)", line)
