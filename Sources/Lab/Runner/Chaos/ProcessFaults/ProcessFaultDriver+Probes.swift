@@ -16,13 +16,31 @@ extension ProcessFaultDriver {
         let isPause = self.effect == .freeze
         let hasWatchdog = await self.units.mayHaveWatchdog
         // A clock fault resumes a paused process for a moment.
-        return await fault.members(throughout: self.limits.silence) { [processes] member in
+        let running = await fault.members(throughout: self.limits.silence) { [processes] member in
             guard let process = try? await self.units.invocation(of: member),
                 process == processes[member] ? isPause : !isPause || !hasWatchdog,
                 await self.units.condition(of: process) == .running
             else { return false }
             return await !self.injector.mayHaveRevived(member, during: fault)
-        }.map { "\($0) was \(isPause ? "resumed or restarted" : "started") outside the lab" }
+        }
+        guard !running.isEmpty else { return await self.interruptions(of: fault) }
+        return running.map {
+            "\($0) was \(isPause ? "resumed or restarted" : "started") outside the lab"
+        }
+    }
+
+    /// Finds the services that are frozen again after they have run.
+    ///
+    /// Their responses cannot show that, because a client may follow the leader.
+    private func interruptions(of fault: ActiveFault) async -> [String] {
+        var evidence: [String] = []
+        for member in fault.action.members {
+            guard let threads = self.stoppedThreads[member], threads.haveRun,
+                await !self.injector.mayHaveRevived(member, during: fault)
+            else { continue }
+            evidence.append("\(member) was resumed outside the lab for a part of the pause")
+        }
+        return evidence
     }
 
     func look(
@@ -155,6 +173,7 @@ extension ProcessFaultDriver {
         let answer = await self.version(of: member, within: silence)
         let condition = await self.units.condition(of: process)
         let isMember = await self.injector.service(member) == nil
+        if !isMember { self.stoppedThreads[member] = StoppedThreads(of: process.localProcesses) }
         let state = condition == .frozen ? "frozen" : condition == .running ? "running" : "gone"
         return ProbeResult(
             phase: .during,

@@ -7,6 +7,8 @@ actor ProcessFaultDriver: FaultDriver {
     let injector: FaultInjector
     /// The processes that the fault found, by member.
     var processes: [String: UnitInvocation] = [:]
+    /// The threads of the services that a pause has frozen.
+    var stoppedThreads: [String: StoppedThreads] = [:]
 
     init(_ effect: ProcessEffect, injector: FaultInjector) {
         self.effect = effect
