@@ -85,6 +85,18 @@ import Verdicts
         #expect(script.judgement().outcome.violations.map(\.witness) == [[0, 202, 203]])
     }
 
+    @Test(arguments: ["register", "set"])
+    func `a stale read blames no member, because its client may follow the leader`(
+        _ workload: String
+    ) throws {
+        var script = Script(workload)
+        script.put("a")
+        script.put("b")
+        script.read("a")
+        let violation = try #require(script.judgement().outcome.violations.first)
+        #expect(!violation.sentence.contains("db1") && violation.response == nil)
+    }
+
     @Test func `a failed comparison needs a write that explains it`() {
         var script = Script("register")
         script.put("a")
