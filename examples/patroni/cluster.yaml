@@ -20,5 +20,6 @@ system:
         remove: ["true"]
         members: [psql, -XAtw, -h, "{leaderAddress}", -U, postgres, -c,
                   "select '{leader}' union select application_name from pg_stat_replication where state = 'streaming'"]
+        caughtUp: [./caught-up.sh]
         operations:
           checkpoint: [psql, -Xw, -h, "{address}", -U, postgres, -c, checkpoint]

@@ -16,5 +16,6 @@ system:
         add: [python3, -B, reconfig.py, add]
         remove: [python3, -B, reconfig.py, remove]
         members: [./ask.sh, conf, server., "{leaderAddress}"]
+        caughtUp: [python3, -B, caught_up.py]
         upgrade: [./server.sh, trixie]
         version: [./ask.sh, srvr, "Zookeeper version: "]

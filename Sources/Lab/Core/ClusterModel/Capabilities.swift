@@ -86,6 +86,24 @@ package struct Capabilities: Sendable {
         return fault.needsLeader ? self.lack(of: .store(.leader)) : nil
     }
 
+    /// The reason why a step cannot follow the earlier steps of a run; nil if it can.
+    ///
+    /// Until a new or emptied member has caught up, another may hold the last copy of a write.
+    package func obstacle(to fault: Fault, after earlier: [Fault]) -> String? {
+        if let obstacle = self.obstacle(to: fault) { return obstacle }
+        guard self.cluster.plannedService != nil, fault.has(.discardsData), !fault.isForced,
+            let lack = self.lack(of: .command(.caughtUp))
+        else { return nil }
+        let change = earlier.last { step in
+            let members = step.addedMember.map { [$0] } ?? step.namedMembers
+            let isSameMember = !members.isEmpty && members == fault.namedMembers
+            return !isSameMember && (step.has(.discardsData) || step.has(.addsMember))
+        }
+        return change.map {
+            "after \"\($0)\" it could destroy the last copy of a write, so \(lack)"
+        }
+    }
+
     /// Of the cluster file's services, only apiservers behind an endpoint have proxies.
     private func obstacle(toServiceLinks link: LinkFault, of targets: [Target]) -> String? {
         let apiservers = self.cluster.proxiedAPIServers.map(Target.member)

@@ -46,7 +46,7 @@ package enum Capability: Hashable, Sendable {
 
 /// A command under the key `maintenance` of a service.
 package enum MaintenanceKey: String, CaseIterable, Sendable {
-    case moveLeader, add, remove, members, upgrade, version
+    case moveLeader, add, remove, members, caughtUp, upgrade, version
 }
 
 /// A call, a response field or a convention of etcd that another store may lack.

@@ -39,6 +39,27 @@ import Testing
         #expect(obstacle.contains(words))
     }
 
+    @Test(arguments: [
+        ("empty-disk db2", "replace db1", true), ("old-disk db2", "remove db1", true),
+        ("add", "remove @leader", true), ("remove db1", "remove db2", true),
+        ("replace @follower", "replace @follower", true), ("replace db1", "corrupt db2 any", true),
+        ("corrupt db2 any", "replace db2", false), ("add db4", "remove db4", false),
+        ("remove db1", "add", false), ("restart @all --rolling", "empty-disk db1", false),
+        ("add", "remove db1 --force", false),
+    ])
+    func `the loss of a second copy needs caughtUp`(
+        _ first: String,
+        _ second: String,
+        _ needsKey: Bool
+    ) throws {
+        func obstacle(with keys: String) throws -> String? {
+            try self.cluster(maintenance: keys).capabilities(.planned)
+                .obstacle(to: Fault(parsing: second), after: [Fault(parsing: first)])
+        }
+        #expect(try (obstacle(with: "add: [cat], remove: [cat]") != nil) == needsKey)
+        #expect(try obstacle(with: "add: [cat], remove: [cat], caughtUp: [cat]") == nil)
+    }
+
     @Test func `only damage needs no command`() throws {
         let capabilities = try self.cluster(maintenance: "timeout: 1s").capabilities(.planned)
         let kinds = FaultKind.operations.filter { capabilities.obstacle(toKind: $0) == nil }

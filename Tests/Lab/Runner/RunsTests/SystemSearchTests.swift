@@ -61,6 +61,16 @@ import Verdicts
         #expect(counts.max() == (isRequested ? 1 : 0))
     }
 
+    @Test(arguments: [false, true])
+    func `a draw deletes the data of two members only with caughtUp`(_ hasKey: Bool) throws {
+        let key = hasKey ? ", caughtUp: [cat]" : ""
+        let draws = try self.draws(service: "maintenance: {add: [cat], remove: [cat]\(key)}")
+        let losses = draws.map { experiment in
+            Set(experiment.steps.filter { $0.fault.has(.discardsData) }.flatMap(\.fault.targets))
+        }
+        #expect(losses.contains { $0.count > 1 } == hasKey)
+    }
+
     @Test(arguments: ["workloads: [watch]", "workloads: [register], linearizable: false"])
     func `a workload that cannot be checked is refused`(_ promises: String) {
         #expect(throws: UnfitExperiment.self) { try self.draws(promises: promises) }

@@ -52,6 +52,8 @@ enum MaintenanceDescription {
         case .remove: "A command that removes the member from the cluster, before it is killed."
         case .members:
             "A command that prints the names or addresses of the cluster's members, as the probe of add and remove."
+        case .caughtUp:
+            "A command that succeeds if the member has all writes that were acknowledged before the command began."
         case .upgrade: "The command that a member runs after an upgrade, in place of the service's."
         case .version: "A command that prints the member's version, as the probe of an upgrade."
         }

@@ -151,11 +151,13 @@ extension Experiment {
 
     /// Refuses a nemesis for which some seed would give an unsupported fault.
     func checkNemesis(on cluster: ResolvedCluster) throws {
+        let capabilities = cluster.capabilities(.planned)
         for choice in self.nemesis?.choices ?? []
         where choice.weight > 0 && self.nemesis?.targets?.contains(nil) != false {
-            guard let obstacle = cluster.capabilities(.planned).obstacle(toKind: choice.kind) else {
-                continue
-            }
+            // A nemesis repeats its faults.
+            guard let sample = capabilities.sample(of: choice.kind),
+                let obstacle = capabilities.obstacle(to: sample, after: [sample])
+            else { continue }
             throw UnfitExperiment(
                 description:
                     "\(self.name) has the fault \(choice.kind), but \(obstacle); --skip-unsupported runs the other faults"
@@ -169,16 +171,18 @@ extension Experiment {
         mayRemove: Bool
     ) throws {
         var kept: [ScheduledFault] = []
+        var changes: [Fault] = []
         var first: String?
         var absent: [String] = []
         for step in script.schedule.steps {
             guard
-                let obstacle = capabilities.obstacle(to: step.fault)
+                let obstacle = capabilities.obstacle(to: step.fault, after: changes)
                     ?? step.fault.namedMembers.first(where: absent.contains).map({
                         "\($0) is not added"
                     })
             else {
                 kept.append(step)
+                if step.fault.operation != nil { changes.append(step.fault) }
                 continue
             }
             if let name = step.fault.addedMember { absent.append(name) }

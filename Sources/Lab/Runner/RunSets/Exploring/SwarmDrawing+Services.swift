@@ -48,8 +48,12 @@ extension SwarmDrawing {
             on: cluster,
             length: promises.faultLength.nanoseconds,
             overlaps: !experiment.isSequential
-        ).filter { possible.contains($0.fault.kind) && capabilities.obstacle(to: $0.fault) == nil }
-        var steps = Array(drawn.prefix(Self.serviceStepsMax))
+        ).filter { possible.contains($0.fault.kind) }
+        var steps: [ScheduledFault] = []
+        for step in drawn where steps.count < Self.serviceStepsMax {
+            let obstacle = capabilities.obstacle(to: step.fault, after: steps.map(\.fault))
+            if obstacle == nil { steps.append(step) }
+        }
         // No system has to survive the loss of several disks.
         while steps.count(where: \.fault.kind.damagesDisk) > 1 { steps.removeLast() }
         if experiment.isSequential {

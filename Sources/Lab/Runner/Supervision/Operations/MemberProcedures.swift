@@ -19,6 +19,8 @@ protocol MemberProcedures: Sendable {
     func requireLeader() async throws
     /// Throws `FaultNotReady` unless these voters can serve without the excluded ones.
     func requireQuorum(of voters: [String], without excluded: [String]) async throws
+    /// Throws `FaultNotReady` if this member may hold the last good copy of a write.
+    func requireCopies(besides member: String) async throws
 
     /// Starts a member, waits for its recovery, and returns the observed state as a predicate.
     func recover(_ member: ResolvedMember) async throws -> String
@@ -58,6 +60,9 @@ extension ClusterAdmin: MemberProcedures {
     }
 
     var hasLearners: Bool { true }
+
+    /// A quorum has every committed entry, and each operation waits until its member has caught up.
+    func requireCopies(besides _: String) {}
 
     func unlistedMembers(
         among members: [ResolvedMember],

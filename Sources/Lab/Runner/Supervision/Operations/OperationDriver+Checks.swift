@@ -36,6 +36,12 @@ extension OperationDriver {
                     + "use --force to skip this check"
             )
         }
+        guard fault.has(.discardsData), let member = action.members.first else { return }
+        do {
+            try await self.admin.procedures.requireCopies(besides: member)
+        } catch let error as FaultNotReady {
+            throw FaultNotReady("\(fault): \(error)")
+        }
     }
 
     /// The reason why the operation makes no sense for this cluster; nil if it does.

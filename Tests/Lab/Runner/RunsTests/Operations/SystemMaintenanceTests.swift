@@ -1,4 +1,5 @@
 import ClusterModel
+import Glibc
 import Platform
 import TestSupport
 import Testing
@@ -32,6 +33,7 @@ import Testing
     private static let server = """
         echo "$1" >"$TERN_MEMBER.version"
         echo "$TERN_MEMBER$TERN_JOINS" >>starts
+        printf $$ >"$TERN_MEMBER.pid"
         crash=$PWD/crash-$TERN_MEMBER
         [ ! -e "removed-$TERN_MEMBER" ] || exit 1
         cd "$TERN_DATA_DIR"
@@ -127,28 +129,72 @@ import Testing
         )
     }
 
-    @Test(arguments: ["empty-disk db1", "old-disk db1"])
-    func `a run damages no second member after an empty disk`(_ step: String) async throws {
+    @Test(arguments: [
+        "schedule: [{at: 1s, fault: empty-disk db2}, {at: 2s, fault: old-disk db1}]",
+        "nemesis: {weights: {corrupt: 1}}",
+    ])
+    func `a run that could destroy the last copy is refused before its start`(
+        _ faults: String
+    ) async throws {
         let shell = try Shell()
         try shell.write(try await shell.succeed("init", "--system").output, to: "toy.yaml")
-        let experiment = """
-            apiVersion: tern/v1
-            kind: Experiment
-            cluster: ./toy.yaml
-            rate: 20
-            duration: 3s
-            sequential: true
-            schedule:
-              - {at: 1s, fault: empty-disk db2}
-              - {at: 2s, fault: \(step)}
-            """
-        try shell.write(experiment, to: "try.yaml")
+        try shell.write(
+            "apiVersion: tern/v1\nkind: Experiment\ncluster: ./toy.yaml\n\(faults)\n",
+            to: "try.yaml"
+        )
         try await Self.expect(
-            "run try.yaml --seed 1",
-            says: "db2 may still lack data",
+            "run try.yaml",
+            says: "maintenance.caughtUp",
             succeeds: false,
             in: shell
         )
+        #expect(!Files.exists(shell.path(".tern/runs/latest")))
+    }
+
+    @Test func `no data is deleted while another member is behind or corrupted`() async throws {
+        try await Shell.use { shell in
+            let cluster = Self.cluster.replacing(
+                "timeout: 5s",
+                with: "timeout: 5s\n        caughtUp: [test, '!', -e, 'behind-{name}']"
+            )
+            try await Self.start(cluster, in: shell)
+            try shell.write("", to: "behind-db2")
+            try await Self.expect("empty-disk db2", says: "cannot get db2 to catch up", in: shell)
+            for step in ["remove db3", "replace db1", "empty-disk db3", "corrupt db3 any"] {
+                try await Self.expect(step, says: "db2 may lack writes", succeeds: false, in: shell)
+            }
+            try Files.remove(shell.path("behind-db2"))
+            for (command, words, succeeds) in [
+                ("replace db3", "was replaced and has caught up", true),
+                ("corrupt db2 --file ticks", "started nevertheless", true),
+                ("remove db3", "db2 still has damaged files", false),
+                ("empty-disk db2", "and has caught up", true),
+                ("remove db3", "was removed", true),
+            ] {
+                try await Self.expect(command, says: words, succeeds: succeeds, in: shell)
+            }
+        }
+    }
+
+    @Test func `a pause notices that its member has run between the probes`() async throws {
+        try await Shell.use { shell in
+            try await Self.start(Self.cluster, in: shell)
+            try await shell.succeed("pause", "db2")
+            try await shell.succeed("heal")
+            try await shell.succeed("pause", "db2")
+            let pid = try #require(Int32(Files.readText(shell.path("db2.pid"))))
+            let ticks = "/proc/\(pid)/cwd/ticks"
+            let before = try Files.readText(ticks).count
+            kill(-pid, SIGCONT)
+            try #require(try await eventually { try Files.readText(ticks).count > before + 10 })
+            kill(-pid, SIGSTOP)
+            try await Self.expect(
+                "heal",
+                says: "for a part of the pause",
+                succeeds: false,
+                in: shell
+            )
+        }
     }
 
     @Test func `only one member at a time runs on damaged files`() async throws {

@@ -10,35 +10,30 @@ extension ClusterAdmin {
     }
 
     /// Throws `FaultNotReady` unless the member has such a file and all others are intact.
+    func prepareToCorrupt(_ file: CorruptedFile, of name: String) async throws {
+        let cluster = await self.roster.cluster
+        if file == .snapshot, let member = cluster[name],
+            try MemberStorage(of: member, in: cluster).newestSnapshot() == nil
+        {
+            throw FaultNotReady(
+                "\(name) has no snapshot file yet; write more, or lower the flag snapshot-count"
+            )
+        }
+        try await self.requireIntactDisks(besides: name)
+    }
+
+    /// Throws `FaultNotReady` if another member runs on a damaged disk.
     ///
     /// A damaged leader would send its backend to a replaced member, so even two of five are too many.
     /// A run has no operator, and replaces the other member itself.
-    func prepareToCorrupt(_ file: CorruptedFile, of name: String) async throws {
-        let cluster = await self.roster.cluster
-        for member in cluster.members {
-            let storage = MemberStorage(of: member, in: cluster)
-            if member.name == name, file == .snapshot, try storage.newestSnapshot() == nil {
-                throw FaultNotReady(
-                    "\(name) has no snapshot file yet; write more, or lower the flag snapshot-count"
-                )
-            }
-            guard member.name != name, let damage = await self.procedures.diskDamage(of: member)
-            else { continue }
+    func requireIntactDisks(besides name: String) async throws {
+        for member in await self.roster.cluster.members where member.name != name {
+            guard let damage = await self.procedures.diskDamage(of: member) else { continue }
             // An operator can see whether a member has caught up on an empty or an old disk.
             guard self.isOwnedByRun || damage == .corrupted else { continue }
             let remedy = try await self.replacement(of: member.name)
-            if self.isOwnedByRun {
-                // The lab cannot tell when an empty member has caught up, so two could lack data at once.
-                guard remedy.has(.removesMember) else {
-                    throw ControlError(
-                        "\(member.name) may still lack data, and its replacement needs maintenance.add and maintenance.remove"
-                    )
-                }
-                try await self.injectReplacement(of: member.name)
-            }
-            throw FaultNotReady(
-                "\(member.name) still has damaged files; run tern \(remedy) first"
-            )
+            if self.isOwnedByRun { try await self.injectReplacement(of: member.name) }
+            throw FaultNotReady("\(member.name) still has damaged files; run tern \(remedy) first")
         }
     }
 

@@ -7,6 +7,9 @@ import Histories
 import Launchers
 
 extension ServiceAdmin {
+    /// The pause before a failed command is repeated.
+    static let commandPause = Duration.milliseconds(450)
+
     /// Runs a named operation once, because a repetition may not be harmless.
     func operate(_ name: String, on member: ResolvedMember) async -> ProbeResult {
         let key = "operations.\(name)"
@@ -28,7 +31,7 @@ extension ServiceAdmin {
         await self.admin.roster.show("trying to \(goal)")
         return try await self.admin.retry(goal, within: self.maintenance.timeout) { () -> Value? in
             do { return try await step() } catch let error as FaultNotReady {
-                try await Task.sleep(for: .milliseconds(450))
+                try await Task.sleep(for: Self.commandPause)
                 throw error
             }
         }

@@ -90,11 +90,24 @@ extension ServiceAdmin {
             }
             if earlier == nil { Task { await self.admin.replaceAfterCrash(member, events) } }
             try files.removeIntactCopy()
-            detail = "started nevertheless"
+            detail = try await self.awaitRepair(of: member)
         }
         var result = ProbeResult.result(member.name, detail)
         if files.diskDamage != nil { result.mark = .keepsDamage }
         return [result]
+    }
+
+    /// Catching up repairs an empty or an old disk, but a corrupted file may be read much later.
+    private func awaitRepair(of member: ResolvedMember) async throws -> String {
+        let files = self.files(of: member)
+        guard self.seesCatchUp, files.diskDamage != .corrupted else {
+            return "started nevertheless"
+        }
+        do { try await self.awaitCatchUp(of: member) } catch let error as ControlError {
+            return "started nevertheless, but the lab \(error)"
+        }
+        try files.markIntact()
+        return "started nevertheless, and has caught up"
     }
 
     /// Starts a member once; nil if it becomes ready and stays up.

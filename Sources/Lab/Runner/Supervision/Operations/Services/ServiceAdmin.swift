@@ -78,7 +78,11 @@ struct ServiceAdmin: MemberProcedures {
             if !readiness.hasConditions { try await Task.sleep(for: Self.settling) }
             return try await self.admin.host.snapshot(of: member.name).pid == process.pid ? () : nil
         }
-        return readiness.hasConditions ? "is ready" : "runs, without a readiness check"
+        guard self.seesCatchUp else {
+            return readiness.hasConditions ? "is ready" : "runs, without a readiness check"
+        }
+        try await self.awaitCatchUp(of: member)
+        return "has caught up"
     }
 
     /// Repeats the command while it makes other members the leader, since some systems choose the successor.

@@ -32,6 +32,8 @@ package struct ServiceFiles: Sendable {
         try Files.writeAtomically(Array(damage.rawValue.utf8), to: self.marker)
     }
 
+    func markIntact() throws { try Files.remove(self.marker) }
+
     func copyAside() async throws {
         try self.removeIntactCopy()
         _ = try await LocalFiles().run("cp", ["-a", "--", self.root, self.partial])
