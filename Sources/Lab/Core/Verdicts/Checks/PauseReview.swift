@@ -10,7 +10,7 @@ struct PauseReview {
 
     init(of course: RunCourse) {
         let history = course.history
-        // Otherwise the pause's last probe reads the counters of the member's threads.
+        // If the serving member is unknown, the pause's last probe checks its threads instead.
         guard history.subjectRules.knowsServingMember else { return }
         // Elsewhere, a member may be resumed on purpose.
         guard course.timeline.start(of: .setup) != nil else {

@@ -48,11 +48,13 @@ extension SwarmDrawing {
             on: cluster,
             length: promises.faultLength.nanoseconds,
             overlaps: !experiment.isSequential
-        ).filter { possible.contains($0.fault.kind) }
+        ).filter { possible.contains($0.fault.kind) && capabilities.obstacle(to: $0.fault) == nil }
         var steps: [ScheduledFault] = []
-        for step in drawn where steps.count < Self.serviceStepsMax {
+        for step in drawn.prefix(Self.serviceStepsMax) {
             let obstacle = capabilities.obstacle(to: step.fault, after: steps.map(\.fault))
-            if obstacle == nil { steps.append(step) }
+            // The later steps were drawn for the members that this one would leave.
+            guard obstacle == nil else { break }
+            steps.append(step)
         }
         // No system has to survive the loss of several disks.
         while steps.count(where: \.fault.kind.damagesDisk) > 1 { steps.removeLast() }
