@@ -144,7 +144,9 @@ package struct RunCourse: Sendable {
     private func recoveringFaults(in answers: Acknowledgements) -> [(outage: Int, fault: Int)] {
         var found: [(outage: Int, fault: Int)] = []
         for (index, outage) in answers.outages.enumerated() where outage.fault == nil {
-            guard self.vacancies.overlapping(outage.time).isEmpty else { continue }
+            guard self.vacancies.overlapping(outage.time).isEmpty, !self.isOverload(outage) else {
+                continue
+            }
             let start = outage.time.lowerBound
             let cause = self.outages.last { row in
                 guard let healed = self.faults[row.fault].end, let recovery = row.recovery else {

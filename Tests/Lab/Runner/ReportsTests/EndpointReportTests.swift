@@ -110,6 +110,22 @@ import Verdicts
         #expect(outage.recovery == expected)
     }
 
+    @Test(arguments: [false, true])
+    func `a second removal or a new HAProxy leaves the recovery unknown`(_ restarts: Bool) throws {
+        var run = try self.run()
+        try run.fault("kill api3", on: ["api3"], 18_500..<19_000)
+        run.add(EndpointEvent(.down, of: "api3"), at: 18_700)
+        if restarts {
+            run.add(ComponentEvent(.restarted, of: "endpoint"), at: 19_200)
+        } else {
+            run.add(EndpointEvent(.up, of: "api3"), at: 19_200)
+            run.add(EndpointEvent(.down, of: "api3"), at: 19_500)
+            run.add(EndpointEvent(.up, of: "api3"), at: 19_700)
+        }
+        let course = run.report(through: ["endpoint", "api3"]).judgement.course
+        #expect(try #require(course.outages.last).recovery == nil)
+    }
+
     @Test func `a load on the members has no figure for the endpoint`() throws {
         let report = try self.run(["apiservers": ""]).report(scattered: Self.fault)
         #expect(try #require(report.assessment.endpoint).failedRequests == nil)

@@ -8,6 +8,8 @@ package struct EndpointRemoval: Sendable, Hashable {
     package private(set) var start: Int64?
     /// Nil if it lasted to the end of the history.
     package private(set) var end: Int64?
+    /// Whether a check ended it, and not a restart of HAProxy.
+    private(set) var hasPassedCheck = false
     package private(set) var reason: String?
     /// The connections that were open at its start.
     package private(set) var connections: Int64?
@@ -33,10 +35,12 @@ package struct EndpointRemoval: Sendable, Hashable {
                     )
                 )
             case (.down, _?): continue
-            case (.up, let index?): all[index].end = time
+            case (.up, let index?):
+                all[index].end = time
+                all[index].hasPassedCheck = true
             case (.up, nil):
                 guard !all.contains(where: { $0.apiserver == event.apiserver }) else { continue }
-                all.append(Self(apiserver: event.apiserver, end: time))
+                all.append(Self(apiserver: event.apiserver, end: time, hasPassedCheck: true))
             }
         }
         return all

@@ -209,9 +209,15 @@ struct OutageTable {
     }
 
     /// The time at which the endpoint took an apiserver back; no request shows which one served it.
+    ///
+    /// It is unknown after a second removal, which may or may not be a part of the recovery.
     private func returnToEndpoint(of apiserver: String, from start: Int64, _ end: Int64) -> Int64? {
-        let returns = self.removals.filter { $0.apiserver == apiserver }.compactMap(\.end)
-        return returns.last { start <= $0 && $0 <= end }
+        let time = start..<max(start, end)
+        let removals = self.removals.filter { $0.apiserver == apiserver && $0.overlaps(time) }
+        guard removals.count == 1, removals[0].hasPassedCheck, let back = removals[0].end else {
+            return nil
+        }
+        return back <= end ? back : nil
     }
 
     private func firstAnswer(through member: Int16, from start: Int64, _ end: Int64) -> Int64? {

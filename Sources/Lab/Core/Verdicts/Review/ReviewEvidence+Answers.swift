@@ -199,9 +199,13 @@ extension ReviewEvidence {
         ]
         guard self.isDataIntact else { return draft }
         let hasReturned = !self.trials(.downgrade).isEmpty
-        let isOnlySlow = !draft.exceededLimits.isEmpty && draft.objections.allSatisfy { $0 == nil }
+        let isComplete = self.attempts([.upgrade, .downgrade]).allSatisfy(\.isComplete)
+        let isOnlySlow =
+            !draft.exceededLimits.isEmpty
+            && (draft.objections + draft.doubts).allSatisfy { $0 == nil }
         draft.remarks = [
-            hasReturned && isOnlySlow ? "Both the upgrade and the downgrade worked." : nil,
+            hasReturned && isComplete && isOnlySlow
+                ? "Both the upgrade and the downgrade worked." : nil,
             "No write was lost.",
         ]
         return draft

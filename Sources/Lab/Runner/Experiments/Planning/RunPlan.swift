@@ -150,8 +150,7 @@ package struct RunPlan: Sendable {
             if followsBackup || step.at >= delay.nanoseconds { continue }
             throw UnfitExperiment(
                 description:
-                    "\(step): a run restores only a new cluster, never an installed one, and a new"
-                    + " cluster takes its first backup after \(SpanText.print(delay.nanoseconds));"
+                    "\(step): a run restores only a new cluster, which takes its first backup after \(SpanText.print(delay.nanoseconds));"
                     + " restore later, or add \"backup @latest\" at an earlier time"
             )
         }

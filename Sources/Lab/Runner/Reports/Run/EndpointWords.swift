@@ -94,7 +94,7 @@ struct EndpointWords {
         let doubt = failures.isUnknown ? " The lab ran late enough to cause timeouts itself." : ""
         let whole = "Through the endpoint, \(failures.text) of all requests failed.\(doubt)"
         let measured = self.report.clusterOutages.filter {
-            $0.failedRequests.application.requests > 0 && !$0.failedRequests.application.isUnknown
+            $0.failedRequests.application.requests > 0
         }
         let worst = measured.max {
             $0.failedRequests.application.failed < $1.failedRequests.application.failed

@@ -42,6 +42,12 @@ struct SetOverview: Sendable {
             _ times: KeyPath<FaultSample, [String: Int64]>
         ) -> [Measure: SetReport.Distribution] {
             Measure.allCases.reduce(into: [Measure: SetReport.Distribution]()) { all, measure in
+                // Only a run with failures has an unknown share, so the others alone would look too good.
+                if measure == .failedRequests,
+                    runs.compactMap(\.requestCount).contains(where: \.isUnknown)
+                {
+                    return
+                }
                 let values = runs.compactMap { measure.value(of: $0, faults: faults, times: times) }
                 all[measure] = SetReport.Distribution(
                     values.filter { (0..<1e18).contains($0) }.map { Int64($0) }
@@ -79,6 +85,10 @@ struct SetOverview: Sendable {
     }
 }
 
+extension RunSample {
+    fileprivate var requestCount: RequestCount? { self.applicationRequests ?? self.failedRequests }
+}
+
 extension SetOverview.Measure {
     fileprivate func value(
         of run: RunSample,
@@ -100,9 +110,7 @@ extension SetOverview.Measure {
         case .latencyP50: run.latency?["p50"].map { Double($0) }
         case .latencyP99: run.latency?["p99"].map { Double($0) }
         case .failedRequests:
-            (run.applicationRequests ?? run.failedRequests).flatMap {
-                $0.requests > 0 && !$0.isUnknown ? $0.share * 1e6 : nil
-            }
+            run.requestCount.flatMap { $0.requests > 0 ? $0.share * 1e6 : nil }
         case .needlessElections: run.needlessElections.map { Double($0) * 1e6 }
         }
     }

@@ -19,7 +19,8 @@ extension ClusterDirectory {
             ? "" : "\nSet TERN_ROOT_PASSWORD to the content of \(self.secretsPath)/root.password"
         return """
 
-            If \(self.name) cannot start, copy this backup with cp -L (tern down -v deletes it):
+            Only if its data is lost, return to the last backup, which drops all later writes.
+            Copy it with cp -L, because tern down -v may delete it:
               \(cluster.latestBackupPath)\(password)
             Then run tern down \(self.name) -v, and tern up CLUSTER-FILE --data COPY
             """
