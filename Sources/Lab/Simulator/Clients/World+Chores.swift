@@ -92,6 +92,7 @@ extension World {
         let voters = core.cluster.voters.map(\.id)
         guard voters.count > 1 else { return }
         let target = voters[self.random.below(voters.count)]
+        self.truth?.transfers.append(self.now)
         self.ask(.moveLeader, leader, .moveLeader(MoveLeaderRequest(targetID: target)), .moveLeader)
     }
 

@@ -274,7 +274,8 @@ extension World {
             || call.isForwarded
         let ending = CallEnding(
             code: 14,
-            message: mayHaveLeft ? "connection reset" : "connection refused",
+            // The label of a real run, by which the lab tells that a member's connection is down.
+            message: "unavailable",
             isServers: false,
             requestMayHaveLeft: mayHaveLeft
         )

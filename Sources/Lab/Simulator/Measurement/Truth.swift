@@ -7,6 +7,18 @@ package struct Truth: Sendable {
         package var term: Int64
     }
 
+    /// The state of a member as it affects a new request.
+    package enum Service: Sendable {
+        /// No fault stands between its clients and a commit.
+        case serving
+        /// Its process is down, and its clients can tell.
+        case refusing
+        /// It is frozen, cut off from its clients, or without a way to a leader that reaches a majority.
+        case blocked
+        /// A request may succeed or fail, as on a slow link.
+        case degraded
+    }
+
     package struct State: Hashable, Sendable {
         /// The member that runs as leader, reaches a majority and is followed by it.
         package var leader: Leader?
@@ -19,6 +31,22 @@ package struct Truth: Sendable {
         package var canCommit = false
         /// Whether every member follows the leader, and no fault affects a process, disk or link.
         package var isHealthy = false
+        /// Whether any process is down, frozen or about to exit.
+        package var hasStoppedMember = false
+        /// By the member's name.
+        package var services: [String: Service] = [:]
+    }
+
+    /// A request of the workload or of the canary that has ended.
+    package struct Request: Sendable {
+        package enum Result: Sendable { case changedStore, changedNothing, failed }
+
+        /// The member that its client keeps to.
+        package var member: String
+        package var isCanary: Bool
+        package var onlyReads: Bool
+        package var time: Range<Int64>
+        package var result: Result
     }
 
     /// A request that was acknowledged or failed.
@@ -36,11 +64,24 @@ package struct Truth: Sendable {
     package private(set) var commits: [Int64] = []
     /// The winners of all elections, also those that were cut off before their last vote arrived.
     package var winners: Set<Leader> = []
+    /// The times at which a leader was asked to transfer its leadership.
+    package var transfers: [Int64] = []
     package var unplannedExits: [(member: String, time: Int64)] = []
     /// In order of their ends, and without the final reads.
-    package var writes: [Attempt] = []
-    package var reads: [Attempt] = []
+    package private(set) var requests: [Request] = []
+    package private(set) var writes: [Attempt] = []
+    package private(set) var reads: [Attempt] = []
     private var revision: Int64 = 1
+
+    mutating func record(_ request: Request) {
+        self.requests.append(request)
+        let attempt = Attempt(time: request.time, isAcknowledged: request.result != .failed)
+        if request.onlyReads {
+            self.reads.append(attempt)
+        } else if request.result != .changedNothing {
+            self.writes.append(attempt)
+        }
+    }
 
     mutating func record(revision: Int64, at time: Int64) {
         guard revision > self.revision else { return }

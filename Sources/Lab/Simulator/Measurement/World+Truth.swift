@@ -33,14 +33,20 @@ extension World {
     func recordTruth() {
         guard self.truth != nil else { return }
         var state = Truth.State()
+        state.hasStoppedMember = self.nodes.contains { !$0.isAwake || $0.isEnding }
         state.hasQuorum = self.nodes.contains { node in
             self.canVote(node) && self.isMajority { self.canVote($0) && self.reaches(node, $0) }
+        }
+        for node in self.nodes {
+            let isRefusing = !node.isUp && self.clientCuts[node.place] == 0
+            state.services[node.name] = isRefusing ? .refusing : .blocked
         }
         for node in self.nodes {
             guard let core = node.core, core.isLeader, node.isAwake else { continue }
             let leader = Truth.Leader(member: node.name, term: Int64(core.term))
             self.truth?.winners.insert(leader)
             let reached = self.nodes.filter { $0.isAwake && self.reaches(node, $0) }
+            if reached.count * 2 > self.nodes.count { self.set(.degraded, of: reached, in: &state) }
             let followers = reached.count { self.follows($0, node) }
             let possible = reached.count { self.follows($0, node) || self.awaits($0, node) }
             guard possible * 2 > self.nodes.count else { continue }
@@ -48,17 +54,25 @@ extension World {
             if !isFollowed || !self.hasWorkingDisk(node) { state.isLeaderInDoubt = true }
             guard isFollowed else { continue }
             state.leader = leader
-            let unhindered = self.nodes.count {
+            let unhindered = self.nodes.filter {
                 $0.core?.leader == node.id && self.follows($0, node) && self.isHealthy($0)
                     && ($0 === node || self.isClear(node, $0))
             }
             state.canCommit =
-                unhindered * 2 > self.nodes.count && self.isHealthy(node)
+                unhindered.count * 2 > self.nodes.count && self.isHealthy(node)
                 && self.clientCuts[node.place] == 0
+            if state.canCommit { self.set(.serving, of: unhindered, in: &state) }
             state.isHealthy =
-                unhindered == self.nodes.count && self.clientCuts.allSatisfy { $0 == 0 }
+                unhindered.count == self.nodes.count && self.clientCuts.allSatisfy { $0 == 0 }
         }
         self.truth?.record(state, at: self.now)
+    }
+
+    /// A member that is cut off from its clients stays blocked.
+    private func set(_ service: Truth.Service, of nodes: [Node], in state: inout Truth.State) {
+        for node in nodes where self.clientCuts[node.place] == 0 {
+            state.services[node.name] = service
+        }
     }
 
     private func isMajority(where counts: (Node) -> Bool) -> Bool {
@@ -95,16 +109,20 @@ extension World {
     /// Records the end of a call; `response` is nil if it failed.
     func recordAttempt(_ call: Call, response: LoadResponse?) {
         guard self.truth != nil else { return }
+        var request = Truth.Request(
+            member: self.nodes[call.node].name,
+            isCanary: false,
+            onlyReads: call.message.onlyReads,
+            time: call.sent..<self.now,
+            result: .failed
+        )
         switch call.asker {
-        case .client, .canary: break
+        case .client(let number): request.member = self.nodes[self.clients[number].node].name
+        case .canary: request.isCanary = true
         case .setup, .login, .chore, .final: return
         }
-        let attempt = Truth.Attempt(time: call.sent..<self.now, isAcknowledged: response != nil)
-        if call.message.onlyReads {
-            self.truth?.reads.append(attempt)
-        } else if response?.changesStore ?? true {
-            self.truth?.writes.append(attempt)
-        }
+        if let response { request.result = response.changesStore ? .changedStore : .changedNothing }
+        self.truth?.record(request)
     }
 }
 

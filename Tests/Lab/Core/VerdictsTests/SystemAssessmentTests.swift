@@ -16,6 +16,8 @@ import Verdicts
         var failover: Int64? = 4_000
         var outage: Range<Int64> = 0..<0
         var error = "down"
+        /// Whether every second add is the canary's.
+        var hasCanary = false
         var lostWrites = 0
         var hasStaleRead = false
         var isLinearizable = true
@@ -66,8 +68,9 @@ import Verdicts
             func perform(_ label: String, _ step: ValueStep, at time: Int64, _ answer: ValueAnswer)
             {
                 let call = time * 1_000_000
+                let isCanary = self.hasCanary && step.verb == .add && time % 200 == 100
                 let id = history.invoke(
-                    process: 0,
+                    process: isCanary ? History.firstCanaryProcess : 0,
                     member: members[1],
                     label: history.label(label),
                     steps: [step],
@@ -186,9 +189,15 @@ import Verdicts
     }
 
     @Test func `the answer on disks names a share that only the workload has`() throws {
-        // An application waits for the connection, so the table of events shows no failure.
-        let run = Run(outage: 23_000..<23_100, error: "unavailable")
-        try self.expect(run, .disk, .yes, "3.3% of the workload's requests fail")
+        // The canary misses the outage, so the table of events shows no failure.
+        let run = Run(outage: 23_000..<23_100, hasCanary: true)
+        try self.expect(run, .disk, .yes, "6.7% of the workload's requests fail")
+    }
+
+    @Test(arguments: ["down", "unavailable", "no connection"])
+    func `a failed request counts whatever its error says`(error: String) throws {
+        let run = Run(outage: 23_000..<23_100, error: error)
+        try self.expect(run, .disk, .yes, "3.3% of requests fail")
     }
 
     @Test func `a slow disk is not blamed for other failures`() throws {

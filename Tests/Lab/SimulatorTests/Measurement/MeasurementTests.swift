@@ -3,7 +3,7 @@ import Simulator
 import Testing
 import Verdicts
 
-/// The lab's time figures, compared with what the simulator knows.
+/// The lab's times and failed requests, compared with what the simulator knows.
 @Suite struct MeasurementTests {
     /// `scripts/accept elections` asks for 500 seeds.
     private static var seeds: Range<UInt64> {
@@ -11,7 +11,7 @@ import Verdicts
         return first..<first + (Environment.get("TERN_MEASURED_SEEDS").flatMap { UInt64($0) } ?? 8)
     }
 
-    @Test func `elections and outages agree with the simulator's truth`() {
+    @Test func `the lab's figures agree with the simulator's truth`() {
         var tallies: [Bool: Tally] = [:]
         var systems: [Bool: Tally] = [:]
         for seed in Self.seeds {
@@ -47,6 +47,7 @@ import Verdicts
         }
         for tally in [with, without] + systems.values {
             #expect(min(tally.elections, tally.outages) >= Self.seeds.count / 4)
+            #expect(min(tally.recoveries, tally.positiveShares) >= Self.seeds.count / 4)
         }
     }
 }

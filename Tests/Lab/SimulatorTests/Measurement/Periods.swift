@@ -25,6 +25,14 @@ struct Periods: CustomStringConvertible {
 
     func within(_ other: Periods) -> Periods { Periods(other.all.flatMap { self.within($0).all }) }
 
+    /// The moments with at least so much of their period before and after them.
+    func trimmed(start: Int64, end: Int64) -> Periods {
+        let long = self.all.filter { $0.length > start + end }
+        return Periods(long.map { ($0.lowerBound + start)..<($0.upperBound - end) })
+    }
+
+    func contains(_ time: Int64) -> Bool { self.all.contains { $0.contains(time) } }
+
     func without(_ other: Periods) -> Periods {
         let starts = [Int64.min] + other.all.map(\.upperBound)
         let ends = other.all.map(\.lowerBound) + [.max]

@@ -5,6 +5,13 @@ struct Tally: CustomStringConvertible {
     var outages = 0
     var quorumGaps = 0
     var exits = 0
+    var recoveries = 0
+    /// The pairs of a member's requests and failures, for the whole load or for one fault.
+    var requestCounts = 0
+    var memberShares = 0
+    var applicationShares = 0
+    /// The shares whose true value is known to be above zero.
+    var positiveShares = 0
     var undecided = 0
     var limits = 0
     /// The number of Inconclusive results of each limit.
@@ -35,6 +42,9 @@ struct Tally: CustomStringConvertible {
         \(self.dividedOutages) divided by late acknowledgements, \
         \(self.leaderless.milliseconds) without a leader, \(self.doubt.milliseconds) in doubt, \
         \(self.quorumGaps) times without a quorum, \(self.exits) unplanned exits, \
+        \(self.recoveries) recovery times, \(self.requestCounts) counts of failed requests, \
+        \(self.memberShares) shares of members and \(self.applicationShares) of an application \
+        (\(self.positiveShares) surely above zero), \
         \(self.undecided) undecided runs
         """
     }

@@ -6,7 +6,7 @@ extension TruthComparison {
     /// The longest time that a store which can commit needs to acknowledge one of the canary's requests.
     ///
     /// That is the canary's interval, a heartbeat for a follower that has just returned, and three round trips.
-    private var serviceTime: Int64 {
+    var serviceTime: Int64 {
         let options = self.result.options
         let heartbeat =
             1_000_000_000 * Int64(options.heartbeatTicks) / Int64(options.ticksPerSecond)

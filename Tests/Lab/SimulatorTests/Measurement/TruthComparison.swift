@@ -45,6 +45,8 @@ struct TruthComparison {
         }
         self.compareOutages(of: .write, &tally)
         self.compareOutages(of: .read, &tally)
+        self.compareRecoveries(&tally)
+        self.compareFailedRequests(&tally)
         if case .unknown = self.result.judgement?.checks.sweep.verdict { tally.undecided += 1 }
     }
 

@@ -6,6 +6,7 @@ import Histories
 /// That client sends to the members in turn. It skips a member whose connection is down, but not one that
 /// hangs. If all connections are down, a request waits for one until its timeout. After the server's own
 /// timeout, it sends a read to the next member, and also a write that was never proposed.
+/// If the lab does not know the client's retries, every failure counts, whatever its text.
 struct ApplicationView {
     private enum Result { case served, failed, skipped }
 
@@ -112,7 +113,9 @@ struct ApplicationView {
         isDown: inout Bool
     ) -> Result {
         // The client of a load balancer has no other address to try.
-        if requests.isBalanced { return requests.hasFailed(operation) ? .failed : .served }
+        guard !requests.isBalanced, requests.knowsClientRetries else {
+            return requests.hasFailed(operation) ? .failed : .served
+        }
         let error = requests.history.labels[Int(operation.error)]
         let isWrite = requests.history.operationClass(operation) == .write
         // Only a write that never left has a definite outcome after its timeout.

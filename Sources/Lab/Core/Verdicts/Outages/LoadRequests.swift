@@ -19,6 +19,8 @@ struct LoadRequests: Sendable {
     let outlastsServerTimeout: Bool
     /// See `RecordedSetup.isBalanced`.
     let isBalanced: Bool
+    /// See `SubjectRules.knowsClientRetries`.
+    let knowsClientRetries: Bool
     /// The start of the final phase, or the end of the run.
     let end: Int64
     /// The end of the workload, after which only the canary sends; nil if the history does not record it.
@@ -33,6 +35,7 @@ struct LoadRequests: Sendable {
         let setup = RecordedSetup(of: history)
         self.timeout = setup.clientTimeout
         self.isBalanced = setup.isBalanced
+        self.knowsClientRetries = history.subjectRules.knowsClientRetries
         let serverTimeout = Self.serverTimeoutMin + 2 * (setup.electionTimeout ?? 1_000_000_000)
         self.outlastsServerTimeout = setup.clientTimeout > serverTimeout
         self.end = min(limit, duration)

@@ -87,10 +87,14 @@ extension RunReport {
                 periods.append(("… after its first 5 s", late))
             }
         }
+        let application =
+            self.history.subjectRules.knowsClientRetries
+            ? "An application with all endpoints skips those whose connection is down"
+            : "The application sends to all members in turn, and repeats no failed request"
         let routing =
             isBalanced
             ? "Each of the lab's clients opens a new connection to the endpoint for each operation"
-            : "An application with all endpoints skips those whose connection is down. Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member")"
+            : "\(application). Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member")"
         return Section(
             "failed-requests",
             "Failed requests",
