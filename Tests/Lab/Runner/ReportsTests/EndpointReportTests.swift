@@ -116,9 +116,9 @@ import Verdicts
         try run.fault("kill api3", on: ["api3"], 18_500..<19_000)
         run.add(EndpointEvent(.down, of: "api3"), at: 18_700)
         if restarts {
-            run.add(ComponentEvent(.restarted, of: "endpoint"), at: 19_200)
+            run.add(ComponentEvent(.restarted, of: "endpoint"), at: 19_400)
         } else {
-            run.add(EndpointEvent(.up, of: "api3"), at: 19_200)
+            run.add(EndpointEvent(.up, of: "api3"), at: 19_400)
             run.add(EndpointEvent(.down, of: "api3"), at: 19_500)
             run.add(EndpointEvent(.up, of: "api3"), at: 19_700)
         }
