@@ -62,6 +62,8 @@ package struct Truth: Sendable {
     package private(set) var changes: [(time: Int64, state: State)] = [(0, State())]
     /// When the highest revision of any member rose, ascending.
     package private(set) var commits: [Int64] = []
+    /// For each member, the rises of its revision, ascending.
+    package private(set) var applies: [String: [(time: Int64, revision: Int64)]] = [:]
     /// The winners of all elections, also those that were cut off before their last vote arrived.
     package var winners: Set<Leader> = []
     /// The times at which a leader was asked to transfer its leadership.
@@ -83,7 +85,9 @@ package struct Truth: Sendable {
         }
     }
 
-    mutating func record(revision: Int64, at time: Int64) {
+    mutating func record(revision: Int64, of member: String, at time: Int64) {
+        let highest = self.applies[member]?.last?.revision ?? 1
+        if revision > highest { self.applies[member, default: []].append((time, revision)) }
         guard revision > self.revision else { return }
         self.revision = revision
         self.commits.append(time)

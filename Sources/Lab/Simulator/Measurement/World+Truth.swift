@@ -18,7 +18,7 @@ extension World {
         case .turn(let place, _):
             let node = self.nodes[Int(place)]
             guard let core = node.core else { return }
-            self.truth?.record(revision: core.revision, at: self.now)
+            self.truth?.record(revision: core.revision, of: node.name, at: self.now)
             guard node.allegiance.term != core.term || node.allegiance.leader != core.leader else {
                 return
             }

@@ -17,7 +17,7 @@ struct TrueService {
         func periods(_ service: Truth.Service) -> Periods {
             Periods(comparison.truth.periods(in: 0..<Int64.max) { $0.services[member] == service })
         }
-        self.served = periods(.serving).without(comparison.possibleStalls)
+        self.served = comparison.servingTimes(of: member)
             .trimmed(start: lag, end: comparison.serviceTime)
         self.refused = periods(.refusing).trimmed(start: lag, end: roundTrip)
         self.timedOut = periods(.blocked).trimmed(start: lag, end: options.clientTimeout)
@@ -25,11 +25,25 @@ struct TrueService {
 }
 
 extension TruthComparison {
+    /// The times in which a member had no fault, and had applied the commits from before its return.
+    func servingTimes(of member: String) -> Periods {
+        let all = self.truth.applies.values.joined()
+        let own = self.truth.applies[member] ?? []
+        let faultless = self.truth.periods(in: 0..<Int64.max) { $0.services[member] == .serving }
+        let current = faultless.map { time in
+            let earlier = all.filter { $0.time <= time.lowerBound }
+            guard let revision = earlier.map(\.revision).max() else { return time }
+            let caughtUp = own.first { $0.revision >= revision }?.time ?? .max
+            return time.clamped(to: caughtUp..<Int64.max)
+        }
+        return Periods(current).without(self.possibleStalls)
+    }
+
     /// The times in which members without a fault may not serve.
     ///
     /// A member repeats a write to a full disk only at intervals. A leader takes no writes during a transfer,
     /// which it abandons after an election timeout.
-    var possibleStalls: Periods {
+    private var possibleStalls: Periods {
         let retryInterval: Int64 = 500_000_000
         let ends = self.course.faults.filter { $0.fault.kind == .fullDisk }.compactMap(
             \.effectiveEnd

@@ -78,12 +78,10 @@ extension TruthComparison {
 
     /// The time by which the members had served for so long that the canary must have noticed.
     private func canaryDeadline(after heal: Heal) -> Int64? {
-        guard self.hasCanary else { return nil }
-        let serving = self.truth.periods(in: heal.time..<Int64.max) { state in
-            state.canCommit && heal.touched.allSatisfy { state.services[$0] == .serving }
-        }
-        return Periods(serving).without(self.possibleStalls)
-            .trimmed(start: self.serviceTime, end: 0).all.first?.lowerBound
+        guard self.hasCanary, !heal.touched.isEmpty else { return nil }
+        let able = Periods(self.truth.periods(in: heal.time..<Int64.max, where: \.canCommit))
+        let serving = heal.touched.reduce(able) { $0.within(self.servingTimes(of: $1)) }
+        return serving.trimmed(start: self.serviceTime, end: 0).all.first?.lowerBound
     }
 
     /// Whether the canary saw a recovery that no other fault or stopped process disturbed.

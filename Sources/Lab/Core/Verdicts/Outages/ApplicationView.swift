@@ -38,6 +38,16 @@ struct ApplicationView {
         let operations = canary.isEmpty ? requests.sent : canary
         self.calls = operations.map(\.call)
         var changes = [[Change]](repeating: [], count: canary.isEmpty ? 1 : 2)
+        let reads = canary.filter { requests.history.acknowledges($0, as: .read) }.map(\.ret)
+            .sorted()
+        // The repetition of a read fails too if no member serves a read in the time that is left.
+        func isRepeatedInVain(_ read: Operation) -> Bool {
+            let deadline = read.call + requests.timeout
+            guard Self.readRetries.contains(requests.history.labels[Int(read.error)]),
+                read.ret < deadline, deadline <= requests.end
+            else { return false }
+            return reads.count(in: read.ret..<deadline) == 0
+        }
         for own in requests.weighted(operations).values {
             var isDown = false
             // A result stands until the next request of its stream.
@@ -46,6 +56,7 @@ struct ApplicationView {
                 let isRead =
                     operation.isCanary && requests.history.operationClass(operation) == .read
                 results[isRead ? 1 : 0] = Self.result(of: operation, in: requests, isDown: &isDown)
+                if isRead, isRepeatedInVain(operation) { results[1] = .failed }
                 for case (let stream, let result?) in results.enumerated() {
                     changes[stream] += [
                         (operation.call, result, 1), (operation.call + weight, result, -1),
