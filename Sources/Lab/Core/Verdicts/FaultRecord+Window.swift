@@ -60,11 +60,21 @@ extension FaultRecord {
         }
         switch self.outcome {
         case .effective: return nil
-        case _ where self.isOperation: return "The operation \(self.title) failed\(seen ?? "")."
+        case _ where self.isOperation:
+            let reason = failed.map { ": \(self.clause(for: $0))" } ?? ""
+            return "The operation \(self.title) failed\(reason)."
         case _ where self.earlyEnd != nil:
             return "The fault \(self.title) ended early\(seen ?? "")."
         case .ineffective: return "The fault \(self.title) did not take effect\(seen ?? "")."
         case .notHealed: return "The fault \(self.title) was not healed\(seen ?? "")."
         }
+    }
+
+    /// The detail of an operation's probe of a member continues that member's name.
+    private func clause(for probe: ProbeResult) -> String {
+        if probe.detail.isEmpty { return "the probe \(probe.name) did not pass" }
+        if probe.name == ProbeResult.undoName { return probe.detail }
+        return self.resolved.contains(probe.name)
+            ? "\(probe.name) \(probe.detail)" : "\(probe.detail) (\(probe.name))"
     }
 }

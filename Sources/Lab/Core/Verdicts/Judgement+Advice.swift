@@ -11,7 +11,10 @@ extension Judgement {
         guard self.status != .holds else { return [] }
         let history = self.course.history
         let causes =
-            self.missingSyncs + self.containerKills + self.alarms + self.symptoms + self.busyMachine
+            [
+                self.forcedDeletion, self.missingSyncs, self.idleDisk, self.containerKills,
+                self.alarms, self.symptoms, self.busyMachine,
+            ].flatMap { $0 }
         // Other histories have no logs, and no experiment to repeat.
         guard self.course.timeline.start(of: .setup) != nil else {
             return causes
@@ -22,9 +25,12 @@ extension Judgement {
                 + (canShrink ? ["tern shrink finds the faults that the violation needs."] : [])
         }
         guard causes.isEmpty else { return causes }
-        if self.course.faults.contains(where: { $0.outcome != .effective && !$0.isOperation })
-            || FaultEffects(self.course.faults).doubt != nil
-        {
+        if let failed = self.firstFailedStep, failed.isOperation {
+            let logs =
+                failed.resolved.count == 1 ? "logs/\(failed.resolved[0]).log" : "the members' logs"
+            return ["Next: read the operation's probes in the report, and \(logs)."]
+        }
+        if self.firstFailedStep != nil || FaultEffects(self.course.faults).doubt != nil {
             return [
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]
@@ -37,9 +43,10 @@ extension Judgement {
         {
             return ["Next: raise the duration or the rate."]
         }
-        let crash = history.events(of: MemberCrash.self).first { time, _ in
+        // An operation that succeeded has dealt with the exits of its members.
+        let crash = history.events(of: MemberCrash.self).first { time, crash in
             !self.course.faults.contains {
-                $0.fault.has(.forgetsEntries) && $0.outcome == .effective
+                $0.isOperation && $0.resolved.contains(crash.member)
                     && $0.requestedStart <= time
                     && time <= $0.end ?? time
             }
@@ -49,6 +56,54 @@ extension Judgement {
         }
         return [
             "Next: remove the cause and repeat the run. The report lists the clients' errors."
+        ]
+    }
+
+    /// The step that an Inconclusive verdict names first.
+    private var firstFailedStep: FaultRecord? {
+        self.course.faults.first { $0.outcome != .effective }
+    }
+
+    /// The time by which the data was first seen to be lost or wrong; nil if it never was.
+    private var wrongDataTime: Int64? {
+        let operations = self.course.history.operations
+        let otherKinds: [Violation.Kind] = [.memberCrash, .memberList, .exclusive, .exitStatus]
+        let violations = self.outcome.violations.filter { !otherKinds.contains($0.kind) }
+        let times = violations.map { violation -> Int64 in
+            violation.witness.map { operations[$0].ret }.max() ?? .max
+        }
+        if let first = times.min() { return first }
+        let hasLoss = self.results.contains { $0.name == .lostAcks && $0.status == .violated }
+        return hasLoss ? Int64.max : nil
+    }
+
+    private var forcedDeletion: [String] {
+        guard self.course.history.subjectRules.operatesByCommands, let time = self.wrongDataTime
+        else { return [] }
+        let forced = self.course.faults.filter {
+            $0.fault.isForced && $0.fault.has(.discardsData) && $0.requestedStart <= time
+        }
+        guard let first = forced.first else { return [] }
+        let steps = forced.count == 1 ? "\"\(first.fault)\"" : "\(forced.count) steps"
+        return [
+            "Possible cause: --force skipped the check of the other members' copies, so \(steps)"
+                + " may have deleted the last copy of a write. Repeat the run without --force."
+        ]
+    }
+
+    private var idleDisk: [String] {
+        guard self.status == .inconclusive, self.missingSyncs.isEmpty,
+            let failed = self.firstFailedStep, failed.fault.mechanism == .disk,
+            let disk = failed.fault.disk, failed.earlyEnd == nil,
+            let probe = failed.probes.first(where: { !$0.passed }), probe.phase == .during
+        else { return [] }
+        let call = disk.effect == .full ? "write" : "sync"
+        let remedy =
+            disk.file == nil
+            ? "Configure the member to \(call) more often, or leave this fault out."
+            : "Check --file, or lengthen the fault."
+        return [
+            "Cause: \"\(failed.fault)\" acts only on \(call)s, and the lab saw none that it could affect. \(remedy)"
         ]
     }
 

@@ -10,11 +10,16 @@ package enum ClusterDescription {
         pattern: "[a-z0-9]+(-[a-z0-9]+)*",
         rule: "lower-case letters and digits, with single dashes between them"
     )
-    package static let memberNameForm = YAMLText(
-        "a member name",
-        pattern: "[A-Za-z0-9][A-Za-z0-9._-]{0,62}",
-        rule: "letters, digits, dots, dashes and underscores, at most 63"
-    )
+    package static let memberNameForm = ClusterDescription.identifierForm("a member name")
+
+    static func identifierForm(_ noun: String) -> YAMLText {
+        YAMLText(
+            noun,
+            pattern: "[A-Za-z0-9][A-Za-z0-9._-]{0,62}",
+            rule: "letters, digits, dots, dashes and underscores, at most 63"
+        )
+    }
+
     package static let flagNameForm = YAMLText(
         "a flag name",
         pattern: "[a-z0-9]+(-[a-z0-9]+)*",
@@ -348,7 +353,7 @@ package enum ClusterDescription {
     ) { keys in
         keys.add(
             "name",
-            .text(Self.memberNameForm),
+            .text(Self.identifierForm("a store name")),
             required: true,
             "The store's name in messages and reports.",
             read: { $0.name = $1.string ?? "" },

@@ -12,7 +12,7 @@ package enum ServiceDescription {
         FileKeys<Service, Service>("dependency", "A service that the store needs.") { keys in
             keys.add(
                 "name",
-                .text(ClusterDescription.memberNameForm),
+                .text(ClusterDescription.identifierForm("a name")),
                 required: isDependency,
                 "The name in faults and logs."
                     + (isDependency ? "" : " Instances add their number. Default: app."),

@@ -19,9 +19,10 @@ package enum SystemDescription {
     ) { keys in
         keys.add(
             "name",
-            .text(ClusterDescription.memberNameForm),
+            .text(ClusterDescription.identifierForm("a system name")),
             required: true,
-            "The system's name in messages and reports.",
+            "The system's name in messages and reports."
+                + " At most 63 letters, digits, dots, dashes and underscores, starting with a letter or digit.",
             read: { $0.name = $1.string ?? "" },
             write: { .string($0.name) }
         )

@@ -122,6 +122,7 @@ package struct RunPlan: Sendable {
         self.assessedText =
             self.script.assessed.isEmpty ? nil : try StrictYAML.text(ofFile: experiment.clusterFile)
         try Self.checkRestores(in: self.script.schedule, on: draft)
+        try Self.checkTargets(in: self.script, on: draft)
         try draft.checkIsLaunchable()
         try draft.checkPortsAreFree()
         let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
@@ -136,6 +137,16 @@ package struct RunPlan: Sendable {
             cluster.defersWriteInterception = true
         }
         self.cluster = cluster
+    }
+
+    fileprivate static func checkTargets(in script: RunScript, on cluster: ResolvedCluster) throws {
+        // An assessment reports the steps that it cannot start.
+        guard script.assessed.isEmpty else { return }
+        let problem = script.schedule.targetProblem(
+            members: cluster.replicas.map(\.name),
+            zones: cluster.memberZones
+        )
+        if let problem { throw UnfitExperiment(description: problem) }
     }
 
     /// Refuses a `restore @latest` that precedes the first backup of a new cluster.
@@ -239,6 +250,7 @@ extension RunPlan.Options {
         )
         if !self.skipsUnsupported { try experiment.checkNemesis(on: cluster) }
         try RunPlan.checkRestores(in: script.schedule, on: cluster)
+        try RunPlan.checkTargets(in: script, on: cluster)
         try cluster.checkIsLaunchable()
         return experiment.warnings(about: script.schedule, on: cluster)
     }

@@ -11,6 +11,7 @@ final class FaultQueue: Sendable {
     private let entries = Mutex<[Int]>([])
     /// The moments at which faults were started or skipped.
     private let starts = Mutex<[Int: ContinuousClock.Instant]>([:])
+    private let missed = Mutex<[Int]>([])
 
     init(_ schedule: FaultSchedule) {
         self.steps = schedule.steps
@@ -35,6 +36,15 @@ final class FaultQueue: Sendable {
             && self.entries.withLock { entries in
                 !entries.prefix { $0 != index }.contains { self.areApart($0, index) }
             }
+    }
+
+    /// The steps that were still waiting at the end of the load, in the schedule's order.
+    var missedSteps: [ScheduledFault] {
+        self.missed.withLock { $0.sorted() }.map { self.steps[$0] }
+    }
+
+    func noteMiss(of index: Int) {
+        self.missed.withLock { $0.append(index) }
     }
 
     func noteStart(of index: Int) {

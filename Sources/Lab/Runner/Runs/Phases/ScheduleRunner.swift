@@ -77,6 +77,7 @@ final class ScheduleRunner: Sendable {
                 }
             }
         }
+        for step in self.queue.missedSteps { self.reportMiss(of: step) }
     }
 
     private func noteDelay(of record: FaultRecord, plannedAt time: Int64) {
@@ -202,18 +203,18 @@ final class ScheduleRunner: Sendable {
         let end = start + self.duration
         if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
-        let step = self.schedule.steps[index]
-        guard !step.isOptional else {
-            self.skip(step, because: "the load ended first")
-            return false
-        }
+        self.queue.noteMiss(of: index)
+        return false
+    }
+
+    private func reportMiss(of step: ScheduledFault) {
+        guard !step.isOptional else { return self.skip(step, because: "the load ended first") }
         // This is no harness delay: a member that hangs at its start also makes a fault overrun.
         self.session.doubt(
             .faultNotInjected,
             "The load ended before the fault \"\(step.fault)\" at \(SpanText.print(step.at)),"
-                + " because earlier faults overran."
+                + " because earlier faults overran; set sequential: true."
         )
-        return false
     }
 
     /// Waits until an optional fault has a leader to hit; false when it is left out.

@@ -1,0 +1,57 @@
+extension FaultSchedule {
+    /// A sentence on the first operation that is sure to be refused for the number of members.
+    package func targetProblem(members: [String], zones: [String: String] = [:]) -> String? {
+        var count = members.count
+        var removals = 0
+        // Roles match only running members, and a step that waits can meet later faults too.
+        let mayStopMembers = self.steps.contains { $0.fault.operation == nil }
+        for step in self.steps {
+            let fault = step.fault
+            if step.isOptional || step.condition != nil {
+                // From here on the number of members is unknown.
+                if fault.kind == .add || fault.kind == .remove { return nil }
+                continue
+            }
+            if count == 1, fault.kind == .remove || fault.kind == .replace {
+                return "\(step): the cluster has only one member at that time; add another first"
+            }
+            if let target = fault.operation?.singleTarget {
+                let matches: Int =
+                    switch target {
+                    case .all: count
+                    case .followers: count - 1
+                    case .majority: count / 2 + 1
+                    case .zone(let name): members.count { zones[$0] == name } - removals
+                    case .service(let name):
+                        members.allSatisfy(PlannedService(name: name, operations: []).includes)
+                            ? count : 0
+                    default: 1
+                    }
+                let isFirst = self.steps.count { $0.at <= step.at } == 1
+                if matches > 1, isFirst || !mayStopMembers || target == .majority {
+                    return "\(step): \(target) matches several members; name one, or use @any"
+                }
+            }
+            if fault.kind == .add { count += 1 }
+            if fault.kind == .remove {
+                count -= 1
+                removals += 1
+            }
+        }
+        return nil
+    }
+}
+
+extension ClusterOperation {
+    /// Its target, if that must match exactly one member.
+    fileprivate var singleTarget: Target? {
+        switch self {
+        case .promote(let target), .remove(let target), .replace(let target),
+            .corrupt(let target, _),
+            .oldDisk(let target), .emptyDisk(let target), .forceNewCluster(let target),
+            .updateMember(let target):
+            target
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,61 @@
+import Checkers
+import Faults
+import Histories
+import Testing
+import Verdicts
+
+@Suite struct StepAdviceTests {
+    private func judge(
+        _ fault: String,
+        probes: [ProbeResult] = [],
+        events: [LabEvent] = []
+    ) throws -> Judgement {
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: fault),
+            resolved: ["s1"],
+            requestedStart: 10,
+            requestedEnd: 20,
+            probes: probes,
+            outcome: FaultRecord.outcome(of: probes)
+        )
+        var history = History()
+        history.header = HeaderKey.fields([.system: "toy"])
+        history.events = [RunPhase.setup.event(at: 0)] + record.events + events
+        return Judgement(of: history, held: Expectations(), effort: .brief)
+    }
+
+    @Test(arguments: [
+        ("replace s1 --force", "lost-write", true), ("remove s1 --force", "stale-read", true),
+        ("replace s1", "lost-write", false), ("add s1 --force", "lost-write", false),
+        ("replace s1 --force", "member-crash", false),
+    ])
+    func `a forced deletion may explain wrong data`(
+        fault: String,
+        kind: String,
+        isCause: Bool
+    ) throws {
+        let finding = Violation(name: kind, sentence: "It is wrong.").event(at: 30)
+        let remarks = try self.judge(fault, events: [finding]).remarks
+        #expect(remarks.contains { $0.hasPrefix("Possible cause: --force") } == isCause)
+    }
+
+    @Test(arguments: [("s1", "s1 cannot start"), (ProbeResult.undoName, "cannot start")])
+    func `a failed operation gives its reason and its member's log`(
+        name: String,
+        reason: String
+    ) throws {
+        let probe = ProbeResult(phase: .during, name: name, passed: false, detail: "cannot start")
+        let judgement = try self.judge("replace s1", probes: [probe])
+        #expect(judgement.doubts.first == "The operation replace s1 failed: \(reason).")
+        #expect(judgement.remarks.contains { $0.hasSuffix("logs/s1.log.") })
+    }
+
+    @Test(arguments: [ProbeResult.Phase.before, .during])
+    func `a disk fault without a sync does not blame the machine`(phase: ProbeResult.Phase) throws {
+        let probe = ProbeResult(phase: phase, name: "disk s1", passed: false, detail: "none")
+        let remarks = try self.judge("slow-disk s1 5ms", probes: [probe]).remarks
+        #expect(remarks.contains { $0.contains("acts only on syncs") } == (phase == .during))
+        #expect(remarks.contains { $0.contains("tern doctor") } == (phase == .before))
+    }
+}
