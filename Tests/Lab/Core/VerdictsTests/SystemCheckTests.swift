@@ -189,6 +189,26 @@ import Verdicts
         #expect(script.history.membersServingTogether(.write) == expected)
     }
 
+    @Test(arguments: [("db1", RunStatus.violated), ("db2", .inconclusive)])
+    func `a leader that the lab has emptied proves no loss`(
+        emptied: String,
+        status: RunStatus
+    ) throws {
+        var script = Self.differingReplicas(leader: "db2")
+        var record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "empty-disk \(emptied)"),
+            resolved: [emptied],
+            requestedStart: 12,
+            requestedEnd: 13
+        )
+        var probe = ProbeResult(phase: .during, name: emptied, passed: true)
+        probe.mark = .keepsDamage
+        record.probes = [probe]
+        script.history.events.insert(contentsOf: record.events, at: 1)
+        #expect(script.judgement(linearizable: false).status == status)
+    }
+
     @Test func `a slow replica holds once a repeated final read agrees`() {
         var script = Self.differingReplicas(leader: "db2")
         #expect(script.history.model.unsettledKeys(in: script.history).count == 1)

@@ -108,7 +108,8 @@ extension FaultRecord {
         case .corrupt: true
         // At first, the member goes on with its own files.
         case .oldDisk: self.keepsDamage && self.hasEnded(before: time)
-        case .remove, .replace, .restore, .emptyDisk: self.outcome == .effective
+        case .emptyDisk: self.outcome == .effective || self.keepsDamage
+        case .remove, .replace, .restore: self.outcome == .effective
         case .forceNewCluster: self.outcome == .effective && self.resolved.first != member
         default: false
         }

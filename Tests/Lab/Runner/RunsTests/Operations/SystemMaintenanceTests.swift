@@ -159,7 +159,12 @@ import Testing
             )
             try await Self.start(cluster, in: shell)
             try shell.write("", to: "behind-db2")
-            try await Self.expect("empty-disk db2", says: "cannot get db2 to catch up", in: shell)
+            try await Self.expect(
+                "empty-disk db2",
+                says: "cannot get db2 to catch up",
+                succeeds: false,
+                in: shell
+            )
             for step in ["remove db3", "replace db1", "empty-disk db3", "corrupt db3 any"] {
                 try await Self.expect(step, says: "db2 may lack writes", succeeds: false, in: shell)
             }

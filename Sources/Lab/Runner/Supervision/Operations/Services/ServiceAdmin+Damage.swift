@@ -75,12 +75,13 @@ extension ServiceAdmin {
         let files = self.files(of: member)
         let earlier = files.diskDamage
         let events = self.admin.host.events()
-        let detail: String
+        var result: ProbeResult
         if !files.hasIntactCopy {
-            detail = "has its own files and \(try await self.recover(member))"
+            result = .result(member.name, "has its own files and \(try await self.recover(member))")
         } else if let refusal = try await self.refusalToStart(member) {
             try files.restoreIntactCopy()
-            detail = "\(refusal); it got its files back and \(try await self.recover(member))"
+            let state = try await self.recover(member)
+            result = .result(member.name, "\(refusal); it got its files back and \(state)")
         } else {
             switch await self.admin.roster.cluster.pendingOperation?.fault.operation {
             case .emptyDisk: try files.mark(.empty)
@@ -90,24 +91,29 @@ extension ServiceAdmin {
             }
             if earlier == nil { Task { await self.admin.replaceAfterCrash(member, events) } }
             try files.removeIntactCopy()
-            detail = try await self.awaitRepair(of: member)
+            result = try await self.awaitRepair(of: member)
         }
-        var result = ProbeResult.result(member.name, detail)
         if files.diskDamage != nil { result.mark = .keepsDamage }
         return [result]
     }
 
     /// Catching up repairs an empty or an old disk, but a corrupted file may be read much later.
-    private func awaitRepair(of member: ResolvedMember) async throws -> String {
+    private func awaitRepair(of member: ResolvedMember) async throws -> ProbeResult {
         let files = self.files(of: member)
         guard self.seesCatchUp, files.diskDamage != .corrupted else {
-            return "started nevertheless"
+            return .result(member.name, "started nevertheless")
         }
+        let process = try await self.admin.host.invocation(of: member.name)
         do { try await self.awaitCatchUp(of: member) } catch let error as ControlError {
-            return "started nevertheless, but the lab \(error)"
+            // An exit is a late refusal to start, and leads to a replacement.
+            guard try await self.admin.host.invocation(of: member.name) == process, process != nil
+            else {
+                return .result(member.name, "started nevertheless, but exited before it caught up")
+            }
+            return .result(member.name, "started, but the lab \(error)", passed: false)
         }
         try files.markIntact()
-        return "started nevertheless, and has caught up"
+        return .result(member.name, "started nevertheless, and has caught up")
     }
 
     /// Starts a member once; nil if it becomes ready and stays up.
