@@ -94,7 +94,8 @@ package struct RunCourse: Sendable {
                 vacancies: gaps,
                 impairments: leaderships.impairments
             )
-            return causes.attributed(found, known)
+            let partial = PartialOutages(of: wanted, in: requests)
+            return causes.attributed(partial.added(to: found, majority: majority), known)
         }
         let index = RequestIndex(requests)
         self.history = history

@@ -9,10 +9,12 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var counted: [Range<Int64>] = []
     /// The longest known, counted time without an open request, in which the store may have served.
     var untried: Int64 = 0
-    /// The parts in which a member got no request, because the lab was starting its clients.
+    /// The parts in which the lab was starting a member's clients, or some keys were served.
     package var unknown: [Range<Int64>] = []
     /// Those of them that are so long that there may have been two outages.
     var breaks: [Range<Int64>] = []
+    /// Whether it includes one of the `PartialOutages`.
+    package var isPartial = false
     package var fault: Int?
 
     /// The length of the whole gap, in nanoseconds.

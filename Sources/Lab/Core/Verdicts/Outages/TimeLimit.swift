@@ -90,9 +90,7 @@ package struct TimeLimit: Checker {
         }
         if event.lowerEnd != nil, event.length - event.uncertainty <= self.limit {
             return .undecided(
-                self.isElection
-                    ? "The result depends on a time in which it is unknown whether a member led."
-                    : "A write outage exceeds its limit only with the time that the lab took to start clients.",
+                Self.sentence(onUnknownTimeOf: event),
                 detail: detail,
                 observed: .unknown,
                 evidence: evidence
@@ -108,6 +106,15 @@ package struct TimeLimit: Checker {
             observed: observed,
             evidence: evidence
         )
+    }
+
+    private static func sentence(onUnknownTimeOf event: any Interruption) -> String {
+        guard let outage = event as? Outage else {
+            return "The result depends on a time in which it is unknown whether a member led."
+        }
+        return outage.isPartial
+            ? "A write outage exceeds its limit only with a time in which some keys were served and others not."
+            : "A write outage exceeds its limit only with the time that the lab took to start clients."
     }
 
     private static func observed(_ wait: PercentileLimit.Wait) -> ExpectationResult.Observation {

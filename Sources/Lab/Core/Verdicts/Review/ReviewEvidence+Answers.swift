@@ -162,7 +162,7 @@ extension ReviewEvidence {
         for (requests, outages) in kinds {
             let isExceeded = outages.contains { outage in
                 let delay = self.course.lateness.share(of: [outage.time])?.length ?? 0
-                return outage.gap - delay - outage.error > timeout
+                return outage.gap - delay - outage.uncertainty > timeout
             }
             if isExceeded {
                 draft.exceededLimits.append("\(requests) stop for longer than \(limit).")

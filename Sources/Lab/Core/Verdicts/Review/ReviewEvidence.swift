@@ -152,8 +152,9 @@ extension [ReviewEvidence.Trial] {
         else {
             return "writes do not stop"
         }
+        let writes = longest.isPartial ? "the writes of some keys" : "writes"
         return
-            "writes stop for \(longest.isClosed ? "up to" : "over") \(SpanText.rounded(longest.gap))"
+            "\(writes) stop for \(longest.isClosed ? "up to" : "over") \(SpanText.rounded(longest.gap))"
     }
 
     /// The step in which an application has the most failed requests.

@@ -294,6 +294,7 @@ extension TimelineDrawing {
         for outage in lane.outages.prefix(Self.spanLimit) {
             let isRestore = self.report.timeline.restores.contains(where: outage.time.contains)
             var title = "no \(name) for \(SpanText.rounded(outage.gap))"
+            if let part = OutageWords.unknownPart(of: outage) { title += ", \(part)" }
             if outage.withoutQuorum > 0 {
                 title +=
                     ", \(SpanText.rounded(outage.withoutQuorum)) of it \(isRestore ? "in a restore" : "without a quorum")"

@@ -152,7 +152,7 @@ struct EventTable {
             && onset >= fault.requestedEnd ?? .max
         return [
             outage.withoutQuorum > 0 ? "quorum lost" : nil, isLate ? "after the heal" : nil,
-            count > 1 ? "longest of \(count)" : nil, OutageWords.clientStarts(in: outage),
+            count > 1 ? "longest of \(count)" : nil, OutageWords.unknownPart(of: outage),
         ].compactMap(\.self)
     }
 

@@ -116,6 +116,13 @@ extension OutageWords {
         if fault.isRestore {
             return first + [["… after the restore", ""] + outages.map(self.length) + [""]]
         }
+        if outages.compactMap(\.self).contains(where: \.isPartial) {
+            let parts = outages.map { outage in
+                guard let outage, outage.isPartial else { return "none" }
+                return self.span(outage.unknownLength)
+            }
+            return first + [["… for some keys only", ""] + parts + [""]]
+        }
         let parts = outages.map { $0?.withoutQuorum ?? 0 }
         guard !row.areOutagesCutShort, parts != [0, 0] else { return first }
         return first + [

@@ -92,13 +92,14 @@ package struct OutageWords {
         return [SpanText.rounded(outage.gap) + (outage.isClosed ? "" : Self.openMark)]
             + (outage.withoutQuorum > 0
                 ? ["\(SpanText.rounded(outage.withoutQuorum)) without a quorum"] : [])
-            + [Self.clientStarts(in: outage)].compactMap(\.self)
+            + [Self.unknownPart(of: outage)].compactMap(\.self)
     }
 
-    /// The part of an outage that is the lab's own; nil if there is none.
-    static func clientStarts(in outage: Outage) -> String? {
-        outage.unknown.isEmpty
-            ? nil : "\(SpanText.rounded(outage.unknownLength)) while clients started"
+    /// The unknown part of an outage with its cause; nil if there is none.
+    static func unknownPart(of outage: Outage) -> String? {
+        guard !outage.unknown.isEmpty else { return nil }
+        let cause = outage.isPartial ? "for some keys only" : "while clients started"
+        return "\(SpanText.rounded(outage.unknownLength)) \(cause)"
     }
 
     func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
