@@ -73,7 +73,7 @@ import Verdicts
         )
         let result = try await shell.tern("run", "try.yaml", "--store", "tern")
         #expect(result.status == 64 && result.errors.contains("first backup"), "\(result.errors)")
-        #expect(result.errors.contains("installed"))
+        #expect(result.errors.contains("only a new cluster"))
     }
 
     @Test(arguments: ["tern", "etcd"])

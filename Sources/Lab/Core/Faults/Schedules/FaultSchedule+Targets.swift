@@ -5,8 +5,11 @@ extension FaultSchedule {
         var removals = 0
         // Roles match only running members, and a step that waits can meet later faults too.
         let mayStopMembers = self.steps.contains { $0.fault.operation == nil }
+        let secondStart = self.steps.map(\.at).sorted().dropFirst().first ?? .max
         for step in self.steps {
             let fault = step.fault
+            // Only some targets match a learner.
+            if case .add(_, isLearner: true) = fault.operation { return nil }
             if step.isOptional || step.condition != nil {
                 // From here on the number of members is unknown.
                 if fault.kind == .add || fault.kind == .remove { return nil }
@@ -27,7 +30,7 @@ extension FaultSchedule {
                             ? count : 0
                     default: 1
                     }
-                let isFirst = self.steps.count { $0.at <= step.at } == 1
+                let isFirst = step.at < secondStart
                 if matches > 1, isFirst || !mayStopMembers || target == .majority {
                     return "\(step): \(target) matches several members; name one, or use @any"
                 }
