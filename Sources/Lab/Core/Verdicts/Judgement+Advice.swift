@@ -70,7 +70,8 @@ extension Judgement {
         let otherKinds: [Violation.Kind] = [.memberCrash, .memberList, .exclusive, .exitStatus]
         let violations = self.outcome.violations.filter { !otherKinds.contains($0.kind) }
         let times = violations.map { violation -> Int64 in
-            violation.witness.map { operations[$0].ret }.max() ?? .max
+            let witness = violation.witness.filter { operations.indices.contains($0) }
+            return witness.map { operations[$0].ret }.max() ?? .max
         }
         if let first = times.min() { return first }
         let hasLoss = self.results.contains { $0.name == .lostAcks && $0.status == .violated }

@@ -213,7 +213,8 @@ final class ScheduleRunner: Sendable {
         self.session.doubt(
             .faultNotInjected,
             "The load ended before the fault \"\(step.fault)\" at \(SpanText.print(step.at)),"
-                + " because earlier faults overran; set sequential: true."
+                + " because earlier faults overran; raise the duration, or set sequential: true"
+                + " if the steps have no overlaps or conditions."
         )
     }
 
