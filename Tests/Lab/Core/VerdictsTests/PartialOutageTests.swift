@@ -45,7 +45,7 @@ import Verdicts
         #expect(self.results(of: alone) == [.inconclusive, .inconclusive, .holds])
         let afterAll = self.course(failing: ["a": 2_000..<5_500, "b": 2_000..<3_000])
         #expect(self.results(of: afterAll) == [.violated, .inconclusive, .holds])
-        #expect(afterAll.writes.outages.count == 1)
+        #expect(afterAll.writes.outages.map { $0.partialLength / (100 * Self.millisecond) } == [24])
     }
 
     @Test func `the outage of all keys is known`() {

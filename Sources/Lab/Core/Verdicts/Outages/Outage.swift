@@ -13,14 +13,15 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var unknown: [Range<Int64>] = []
     /// Those of them that are so long that there may have been two outages.
     var breaks: [Range<Int64>] = []
-    /// Whether it includes one of the `PartialOutages`.
-    package var isPartial = false
+    /// The unknown time in which some keys were served, in nanoseconds; see `PartialOutages`.
+    package var partialLength: Int64 = 0
     package var fault: Int?
 
     /// The length of the whole gap, in nanoseconds.
     package var gap: Int64 { Int64(self.time.count) }
     /// Even the canary notices the end of an outage only with its next request.
     package var error: Int64 { max(self.untried, History.canaryInterval) }
+    package var isPartial: Bool { self.partialLength > 0 }
     package var withoutQuorum: Int64 { self.gap - self.length }
 
     package var uncertainty: Int64 {

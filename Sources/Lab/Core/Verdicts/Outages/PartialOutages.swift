@@ -69,7 +69,7 @@ struct PartialOutages {
                 untried: others.map(\.untried).max() ?? 0,
                 unknown: (others.flatMap(\.unknown) + additions).merged,
                 breaks: (others.flatMap(\.breaks) + additions).merged,
-                isPartial: true
+                partialLength: others.map(\.partialLength).reduce(additions.length, +)
             )
             result.outages.replaceSubrange(others.indices, with: [joined])
         }

@@ -119,7 +119,7 @@ extension OutageWords {
         if outages.compactMap(\.self).contains(where: \.isPartial) {
             let parts = outages.map { outage in
                 guard let outage, outage.isPartial else { return "none" }
-                return self.span(outage.unknownLength)
+                return self.span(outage.partialLength)
             }
             return first + [["… for some keys only", ""] + parts + [""]]
         }

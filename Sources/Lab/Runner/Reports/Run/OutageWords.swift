@@ -97,9 +97,13 @@ package struct OutageWords {
 
     /// The unknown part of an outage with its cause; nil if there is none.
     static func unknownPart(of outage: Outage) -> String? {
-        guard !outage.unknown.isEmpty else { return nil }
-        let cause = outage.isPartial ? "for some keys only" : "while clients started"
-        return "\(SpanText.rounded(outage.unknownLength)) \(cause)"
+        let starts = outage.unknownLength - outage.partialLength
+        let parts = [
+            (outage.partialLength, "for some keys only"), (starts, "while clients started"),
+        ]
+        .filter { length, _ in length > 0 }
+        .map { length, cause in "\(SpanText.rounded(length)) \(cause)" }
+        return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
     func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
