@@ -98,7 +98,7 @@ extension Judgement {
             let disk = failed.fault.disk, failed.earlyEnd == nil,
             let probe = failed.probes.first(where: { !$0.passed }), probe.phase == .during
         else { return [] }
-        let call = disk.effect == .full ? "write" : "sync"
+        let call = disk.effect.needsWrites ? "write" : "sync"
         let remedy =
             disk.file == nil
             ? "Configure the member to \(call) more often, or leave this fault out."
