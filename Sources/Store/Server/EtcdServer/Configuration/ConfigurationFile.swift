@@ -1,6 +1,5 @@
 import Basics
 import Platform
-import StoreBasics
 import YAMLChecks
 
 /// etcd's configuration file: YAML whose keys are the flags' names, with a few nested groups.
@@ -9,10 +8,14 @@ import YAMLChecks
 /// nothing, all as in etcd. Better than there, unknown keys are told, and mistakes all at once.
 struct ConfigurationFile {
     private(set) var values = FlagValues()
-    /// What in it does nothing, each with its place.
+    /// The warnings, each with its place.
     private(set) var remarks: [String] = []
     private let path: String
     private var problems: [(line: Int, sentence: String)] = []
+    /// By the name of their flag.
+    private var settings: [String: ConfigurationSetting] = [:]
+    /// The settings in places where etcd ignores them.
+    private var strays: [ConfigurationSetting] = []
 
     /// Reads a file; throws everything that is wrong in it.
     init(reading path: String) throws(ProgramError) {
@@ -32,6 +35,8 @@ struct ConfigurationFile {
         let typos = YAMLTypos(in: text)
         self.problems = typos.typos.map { ($0.line, $0.sentence) }
         if let root = self.root(of: typos) { self.takeAll(root) }
+        self.takeStrays()
+        self.setValues()
         guard self.problems.isEmpty else {
             let sentences = self.problems.sorted { $0.line < $1.line }.map { line, sentence in
                 line == 0 ? "\(path) \(sentence)" : "\(path):\(line): \(sentence)"
@@ -72,9 +77,11 @@ struct ConfigurationFile {
         }
         for (key, node) in Self.sorted(mapping) {
             let name = key.lowercased()
-            if Self.groups[name] != nil {
+            if ConfigurationKeys.groups[name] != nil {
                 self.takeGroup(name, node)
-            } else if let flag = FlagTable.byName[Self.oddKeys[name] ?? name] {
+            } else if let flag = FlagTable.byName[ConfigurationKeys.oddKeys[name] ?? name],
+                !ConfigurationKeys.commandLineOnly.contains(name)
+            {
                 self.take(flag, node, at: name)
             } else {
                 self.remark(key, node)
@@ -90,13 +97,13 @@ struct ConfigurationFile {
 
     private mutating func takeGroup(_ name: String, _ node: YAMLNode) {
         if node.isNull { return }
-        guard let mapping = node.mapping, let keys = Self.groups[name] else {
+        guard let mapping = node.mapping, let keys = ConfigurationKeys.groups[name] else {
             self.problems.append((node.line, "\(name) must be a mapping"))
             return
         }
         for (key, value) in Self.sorted(mapping) {
             let place = "\(name).\(key.lowercased())"
-            if Self.groups[place] != nil {
+            if ConfigurationKeys.groups[place] != nil {
                 self.takeGroup(place, value)
             } else if let flag = keys[key.lowercased()].flatMap({ FlagTable.byName[$0] }) {
                 self.take(flag, value, at: place)
@@ -107,130 +114,111 @@ struct ConfigurationFile {
     }
 
     private mutating func remark(_ key: String, _ node: YAMLNode) {
-        self.remarks.append("\(self.path):\(node.line): unknown setting \(key) is ignored")
+        self.warn(node.line, "unknown setting \(key) is ignored")
+    }
+
+    private mutating func warn(_ line: Int, _ sentence: String) {
+        self.remarks.append("\(self.path):\(line): \(sentence)")
     }
 
     private mutating func take(_ flag: Flag, _ node: YAMLNode, at place: String) {
-        guard let value = self.text(node, of: flag, at: place) else { return }
-        // An empty text leaves a default alone.
-        if value.isEmpty { return }
-        if let refusal = flag.refusal(of: value) {
-            self.problems.append(
-                (
+        let isStray = ConfigurationKeys.isStray(place, for: flag.name)
+        do throws(ConfigurationSetting.Mistake) {
+            guard let setting = try ConfigurationSetting(flag, node, at: place) else { return }
+            // An empty text leaves a default alone, but etcd derives its IDs from an empty token too.
+            if setting.value.isEmpty, flag.name != "initial-cluster-token" {
+                guard ["name", "auth-token"].contains(flag.name) else { return }
+                return self.warn(
                     node.line,
-                    "invalid value \(refusal.value) for \(place): \(refusal.reason)"
+                    "\(place) is empty, so ternd uses \"\(flag.initial)\", which etcd does not"
                 )
-            )
+            }
+            if isStray {
+                self.strays.append(setting)
+            } else {
+                self.settings[flag.name] = setting
+            }
+        } catch {
+            guard isStray else { return self.problems.append((node.line, error.sentence)) }
+            self.warn(node.line, "\(error.sentence); it is ignored, as in etcd")
         }
-        self.values.set(flag.name, value)
     }
 
-    /// The value as a command line would have it; nil when there is none or it is of another kind.
-    private mutating func text(_ node: YAMLNode, of flag: Flag, at place: String) -> String? {
-        let text: String?
-        if let items = node.sequence {
-            let words = items.compactMap { $0.scalar.flatMap { PlainScalar($0).words } }
-            text = flag.takesText && words.count == items.count ? words.joined(separator: ",") : nil
-        } else if let scalar = node.scalar.map(PlainScalar.init) {
-            if scalar == .nothing { return nil }
-            text =
-                switch flag.kind {
-                case .text, .list, .urls, .choice, .features: scalar.words
-                case .boolean: if case .boolean(let boolean) = scalar { "\(boolean)" } else { nil }
-                case .signed, .unsigned, .unsigned32: scalar.whole.map { "\($0)" }
-                case .duration: scalar.whole.map { "\($0)ns" }
+    /// Applies the stray keys that no proper key overrides, because a member may rely on them.
+    private mutating func takeStrays() {
+        let proper = self.settings
+        let given = Set(proper.keys).union(self.strays.map(\.flag))
+        for stray in self.strays {
+            let pair = ConfigurationKeys.pairs.first { $0.contains(stray.flag) } ?? []
+            if let setting = proper[stray.flag] {
+                self.compare(stray, with: setting)
+            } else if let missing = pair.first(where: { !given.contains($0) }) {
+                self.warn(stray.line, "\(stray.place) has no \(missing), and is ignored as in etcd")
+            } else {
+                self.settings[stray.flag] = stray
+                let remedy = ConfigurationKeys.nestedPlace(of: stray.flag).map {
+                    "; move it to \($0)"
                 }
-        } else {
-            text = nil
+                self.warn(
+                    stray.line,
+                    "ternd applies \(stray.place), but etcd ignores it here\(remedy ?? "")"
+                )
+            }
         }
-        if text == nil {
-            let isQuoted = node.scalar.map { !$0.isPlain } ?? false
-            let remedy = isQuoted ? ", without quotes" : ""
-            self.problems.append(
-                (node.line, "\(place) must be \(flag.demand)\(remedy)")
+    }
+
+    /// Refuses two values between which etcd and ternd 0.4.0 choose differently.
+    private mutating func compare(_ stray: ConfigurationSetting, with proper: ConfigurationSetting)
+    {
+        guard stray.value != proper.value else { return }
+        let conflict = "\(stray.place) contradicts \(proper.place) in line \(proper.line)"
+        // Up to 0.4.0, the last key in alphabetical order won.
+        if stray.place > proper.place {
+            self.problems.append((stray.line, "\(conflict), which etcd uses; remove one"))
+        } else {
+            self.warn(stray.line, "\(conflict), and is ignored as in etcd")
+        }
+    }
+
+    private mutating func setValues() {
+        for (flag, setting) in self.settings.sorted(by: { $0.key < $1.key }) {
+            self.values.set(flag, setting.value)
+            guard let former = setting.formerValue else { continue }
+            if flag == "data-dir" || flag == "wal-dir" {
+                self.keepDirectory(of: setting, former: former, suffix: "")
+            } else if flag == "name", self.settings["data-dir"] == nil {
+                self.keepDirectory(of: setting, former: former, suffix: ".etcd")
+            }
+            // Quotes around the present text would take a member out of a directory that was kept.
+            guard self.values[flag] == setting.value else { continue }
+            self.warn(
+                setting.line,
+                "ternd 0.4.0 read \(setting.place) differently; write the intended text in quotes"
             )
         }
-        return text
     }
 
-    /// Keys that etcd spells otherwise than their flags.
-    private static let oddKeys = [
-        "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries"
-    ]
-
-    /// The keys inside each nested group, and the flags they stand for.
-    private static let groups: [String: [String: String]] = [
-        "client-transport-security": Self.security(
-            prefix: "",
-            hostnames: "client-cert-allowed-hostname"
-        ),
-        "peer-transport-security": Self.security(
-            prefix: "peer-",
-            hostnames: "peer-cert-allowed-hostname"
-        ),
-        "socket-options": [
-            "reuse-port": "socket-reuse-port", "reuse-address": "socket-reuse-address",
-        ],
-        "discovery-config": ["token": "discovery-token"],
-        "discovery-config.client": [
-            "endpoints": "discovery-endpoints",
-            "dial-timeout": "discovery-dial-timeout",
-            "request-timeout": "discovery-request-timeout",
-            "keepalive-time": "discovery-keepalive-time",
-            "keepalive-timeout": "discovery-keepalive-timeout",
-        ],
-        "discovery-config.client.secure": [
-            "cert": "discovery-cert",
-            "key": "discovery-key",
-            "cacert": "discovery-cacert",
-            "insecure-transport": "discovery-insecure-transport",
-            "insecure-skip-tls-verify": "discovery-insecure-skip-tls-verify",
-        ],
-        "discovery-config.client.auth": [
-            "username": "discovery-user", "password": "discovery-password",
-        ],
-    ]
-
-    private static func security(prefix: String, hostnames: String) -> [String: String] {
-        let names = prefix.isEmpty ? "client-cert-allowed-cn" : "peer-cert-allowed-cn"
-        var keys = [
-            "allowed-cn": names,
-            "allowed-cns": names,
-            "cert-file": "\(prefix)cert-file",
-            "key-file": "\(prefix)key-file",
-            "client-cert-file": "\(prefix)client-cert-file",
-            "client-key-file": "\(prefix)client-key-file",
-            "client-cert-auth": "\(prefix)client-cert-auth",
-            "client-crl-file": prefix.isEmpty ? "client-crl-file" : "\(prefix)crl-file",
-            "trusted-ca-file": "\(prefix)trusted-ca-file",
-            "auto-tls": "\(prefix)auto-tls",
-            "allowed-hostname": hostnames,
-            "allowed-hostnames": hostnames,
-        ]
-        if !prefix.isEmpty {
-            keys["skip-client-san-verification"] = "peer-skip-client-san-verification"
+    /// Keeps a member in the directory that 0.4.0 derived from a setting, so that it does not start empty.
+    private mutating func keepDirectory(
+        of setting: ConfigurationSetting,
+        former: String,
+        suffix: String
+    ) {
+        func mayHaveData(_ path: String) -> Bool {
+            Files.isDirectory(path) && (try? Files.list(path))?.isEmpty != true
         }
-        return keys
-    }
-}
-
-extension Flag {
-    /// Whether a file may give its value as text, and so as a list of texts.
-    fileprivate var takesText: Bool {
-        switch self.kind {
-        case .text, .list, .urls, .choice, .features: true
-        case .boolean, .signed, .unsigned, .unsigned32, .duration: false
+        let (old, new) = (former + suffix, setting.value + suffix)
+        guard mayHaveData(old) else { return }
+        if mayHaveData(new) {
+            let sentence =
+                "\(setting.place) means the directory \(new), but ternd 0.4.0 used \(old), and both"
+                + " have files; write the intended text in quotes"
+            return self.problems.append((setting.line, sentence))
         }
-    }
-
-    /// What its value in a file must be, behind "must be".
-    fileprivate var demand: String {
-        switch self.kind {
-        case .text, .choice, .urls, .features: "text"
-        case .list: "a string or a list of strings"
-        case .boolean: "true or false"
-        case .signed, .unsigned, .unsigned32: "a whole number"
-        case .duration: "a whole number of nanoseconds"
-        }
+        self.values.set(setting.flag, former)
+        self.warn(
+            setting.line,
+            "the member stays in \(old), which has its data; write \(setting.place): \"\(former)\""
+        )
     }
 }

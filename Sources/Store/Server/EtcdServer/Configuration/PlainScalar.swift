@@ -4,8 +4,7 @@ import StoreBasics
 /// What a scalar of a configuration file is by YAML 1.1, which etcd reads its file with.
 ///
 /// There `on` and `no` are truth values, 010 is eight, and a whole number may be written as
-/// 8.589934592e+09. Where text is wanted, a number or truth value becomes text again only after that:
-/// a member called 010 is called 8.
+/// 8.589934592e+09.
 enum PlainScalar: Equatable {
     case nothing
     case boolean(Bool)
@@ -54,7 +53,7 @@ enum PlainScalar: Equatable {
         }
     }
 
-    /// What it is where text is wanted; nil for nothing.
+    /// Its value as text, such as 8 for 010; nil for nothing.
     var words: String? {
         switch self {
         case .nothing: nil

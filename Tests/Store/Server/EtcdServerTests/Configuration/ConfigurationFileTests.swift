@@ -104,6 +104,15 @@ private func configuration(
         ("&k name: a\n*k : b", "FILE:1: name is set twice; remove one"),
         ("x:\n  b: 1\n  a: 1\n  b: 2\n  !!str a: 2", "FILE:3: a, b is set twice; remove one"),
         ("[a]: 1\n['a']: 2", "FILE:1: a key is set twice; remove one"),
+        ("name: !!binary a", "FILE:1: name has a !!binary value that is not text in base64"),
+        (
+            "trusted-ca-file: old\nclient-transport-security: {trusted-ca-file: new}",
+            "FILE:1: trusted-ca-file contradicts client-transport-security.trusted-ca-file in line 2, which etcd uses; remove one"
+        ),
+        (
+            "peer-transport-security:\n  allowed-cn: [a]\n  allowed-cns: [b]",
+            "FILE:3: peer-transport-security.allowed-cns contradicts peer-transport-security.allowed-cn in line 2, which etcd uses; remove one"
+        ),
         ("- a", "FILE must be a mapping of flag names to values"),
         (
             "client-transport-security:\n  cert-file: /a",
@@ -127,12 +136,12 @@ private func configuration(
         #expect(error.status == 1)
     }
 
-    /// Lines of a file, a setting, and what it comes to; all as sigs.k8s.io/yaml reads them.
+    /// Lines of a file, a setting, and what it comes to.
     private static var spellings: [(String, PartialKeyPath<ServerConfiguration>, String)] {
         [
             ("Name: n1", \.name, "n1"),
             ("NAME: n0\nname: n1", \.name, "n1"),
-            ("name: 010", \.name, "8"),
+            ("name: 010", \.name, "010"),
             ("name: '010'", \.name, "010"),
             ("name: !!str 010", \.name, "010"),
             ("name: >-\n  010", \.name, "010"),
@@ -141,9 +150,17 @@ private func configuration(
             ("1: x\n'1': x\nname: a", \.name, "a"),
             ("name: a\n---\nname: [", \.name, "a"),
             ("name: '\u{FEFF}a'", \.name, "a"),
-            ("name: 1.50", \.name, "1.5"),
+            ("name: 1.50", \.name, "1.50"),
             ("name: _1", \.name, "_1"),
-            ("name: no", \.name, "false"),
+            ("name: no", \.name, "no"),
+            ("data-dir: 2024.10", \.dataDirectory, "2024.10"),
+            ("name: !!binary YQ==", \.name, "a"),
+            ("name: !!binary |\n  YWJj\n  ZA==", \.name, "abcd"),
+            ("proxy: off\nname: a", \.name, "a"),
+            ("initial-cluster-token: ''", \.clusterToken, ""),
+            ("initial-cluster-token:", \.clusterToken, "etcd-cluster"),
+            ("name: ''", \.dataDirectory, "default.etcd"),
+            ("auto-compaction-retention: 1.0", \.autoCompaction, "periodic(3600000000000)"),
             ("name: 2026-12-18", \.name, "2026-12-18"),
             ("quota-backend-bytes: 8.589934592e+09", \.quotaBytes, "8589934592"),
             ("quota-backend-bytes: 8_589_934_592", \.quotaBytes, "8589934592"),
@@ -251,6 +268,51 @@ private func configuration(
         let read = try configuration("name: a\nsnapshot-cuont: 5\n").get()
         #expect(read.remarks.count == 1)
         #expect(read.remarks[0].hasSuffix(":2: unknown setting snapshot-cuont is ignored"))
+    }
+
+    @Test(arguments: [
+        "version: 3.5", "raft-read-timeout: 5s", "peer-cert-file: stale.crt",
+        "client-cert-auth: true\nclient-transport-security: {client-cert-auth: false}",
+    ])
+    func `a key that etcd ignores does not prevent a start`(text: String) throws {
+        let remarks = try configuration(text).get().remarks
+        #expect(remarks.count == 1 && remarks[0].contains("is ignored"))
+    }
+
+    @Test(arguments: ["", "client-transport-security: {trusted-ca-file: ''}"])
+    func `a CA outside its group still applies, with a warning`(group: String) throws {
+        let remarks = try configuration("trusted-ca-file: ca.crt\n\(group)").get().remarks
+        try #require(remarks.count == 2)
+        #expect(remarks[0].hasSuffix("move it to client-transport-security.trusted-ca-file"))
+        // Only a member that verifies clients warns about its plain URL.
+        #expect(remarks[1].contains("does not use TLS"))
+    }
+
+    @Test(arguments: [
+        ("data-dir: 2024.10", "2024.1", "2024.10"), ("name: 01", "1.etcd", "01.etcd"),
+        ("wal-dir: no", "false", "no"), ("name: !!binary YQ==", "YQ==.etcd", "a.etcd"),
+    ])
+    func `a member stays in the directory that an earlier release chose`(
+        text: String,
+        old: String,
+        new: String
+    ) async throws {
+        let directory = try TemporaryDirectory()
+        defer { withExtendedLifetime(directory) {} }
+        // The missing certificate ends the start after the settings are logged.
+        let file = "\(text)\npeer-transport-security: {cert-file: none, key-file: none}"
+        try Files.writeAtomically(file.utf8, to: "\(directory.path)/c.yaml")
+        func log() async throws -> String {
+            let script = #"cd "$1" && exec "$0" --config-file c.yaml"#
+            let arguments = ["-c", script, try BuiltTool.path("ternd"), directory.path]
+            return try await BuiltTool.run("/bin/sh", arguments).errors
+        }
+        #expect(try await log().contains(#"-dir":"\#(new)""#))
+        try Files.makeDirectories("\(directory.path)/\(old)/member")
+        let kept = try await log()
+        #expect(kept.contains(#"-dir":"\#(old)""#) && !kept.contains("the intended text"))
+        try Files.makeDirectories("\(directory.path)/\(new)/member")
+        #expect(try await log().contains("used \(old), and both have files"))
     }
 
     @Test func `empty groups and empty files change nothing`() throws {

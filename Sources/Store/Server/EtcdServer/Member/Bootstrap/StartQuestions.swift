@@ -102,9 +102,12 @@ struct StartQuestions {
     /// The IDs of the clusters that were provably bootstrapped with another token than this member's.
     ///
     /// The default token never counts as another: a member that joined often has none configured.
+    /// Nor does an empty one, which ternd 0.4.0 read from a file as the default.
     private func clustersWithAnotherToken(_ answers: [PeerSurvey.Answer]) -> Set<UInt64> {
         let token = self.configuration.clusterToken
-        guard token != FlagTable.byName["initial-cluster-token"]?.initial else { return [] }
+        guard !token.isEmpty, token != FlagTable.byName["initial-cluster-token"]?.initial else {
+            return []
+        }
         let own = TokenHash.of(token)
         return Set(answers.filter { $0.tokenHash != nil && $0.tokenHash != own }.map(\.clusterID))
     }
