@@ -13,6 +13,8 @@ package enum ClusterEdit: Hashable, Sendable {
     /// Doubles the timeout and the failure threshold of the liveness probe, to at least these values.
     case relaxLivenessProbe(timeoutMin: Duration, thresholdMin: Int)
     case setEndpointCheck(ControlPlaneEndpoint.Check)
+    /// Makes the check of the endpoint present a client certificate.
+    case addEndpointCertificate
     case addMembers(total: Int)
     /// Assigns the members to these zones in turn.
     case spread(zones: [String])

@@ -1,3 +1,5 @@
+import Faults
+
 /// The kube-apiservers and the controller-managers on top of a cluster.
 package struct ControlPlane: Codable, Hashable, Sendable {
     package enum Topology: String, Codable, Sendable, CaseIterable {
@@ -16,6 +18,8 @@ package struct ControlPlane: Codable, Hashable, Sendable {
     package var binaries: String?
     package var apiserverFlags: [ServerFlag] = []
     package var controllerManagerFlags: [ServerFlag] = []
+    /// The time between SIGTERM and SIGKILL for an apiserver, if the file gives one.
+    package var apiserverGracePeriod: Duration?
     /// The port of each apiserver, once it is resolved.
     package var ports: [Int] = []
     package var endpoint: ControlPlaneEndpoint?
@@ -33,6 +37,29 @@ package struct ControlPlane: Codable, Hashable, Sendable {
 
     package var electsLeader: Bool {
         self.controllerManagerFlags.last { $0.name == "leader-elect" }?.isOn ?? true
+    }
+
+    /// Whether the apiservers are known to answer 401 to a request without credentials.
+    package var refusesAnonymous: Bool { self.apiserverFlag("anonymous-auth")?.isOn == false }
+
+    /// Whether the apiservers compact the store's history.
+    package var compacts: Bool { self.apiserverTime("etcd-compaction-interval") != .zero }
+
+    /// The time that an apiserver's flags add to its shutdown.
+    package var shutdownDelay: Duration {
+        ["shutdown-delay-duration", "shutdown-watch-termination-grace-period"]
+            .compactMap(self.apiserverTime).reduce(.zero, +)
+    }
+
+    private func apiserverFlag(_ name: String) -> ServerFlag? {
+        self.apiserverFlags.last { $0.name == name }
+    }
+
+    private func apiserverTime(_ name: String) -> Duration? {
+        guard let text = self.apiserverFlag(name)?.value else { return nil }
+        // Go takes 0 without a unit.
+        if text == "0" { return .zero }
+        return (try? SpanText.parse(text)).map { .nanoseconds($0) }
     }
 
     package func components(members: Int) -> [String] {

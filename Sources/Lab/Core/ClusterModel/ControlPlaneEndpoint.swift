@@ -21,6 +21,10 @@ package struct ControlPlaneEndpoint: Codable, Hashable, Sendable {
     package var successThreshold = 2
     /// Whether it closes the connections to an apiserver that it takes out.
     package var closesConnections = false
+    /// True if its check presents a client certificate; otherwise nil.
+    package var hasClientCertificate: Bool?
+    /// The time after which it closes a silent connection, if the file gives one.
+    package var idleTimeoutMilliseconds: Int?
     /// The path of HAProxy; nil if it was not found.
     package var binary: String?
     /// Its own port, once it is resolved.

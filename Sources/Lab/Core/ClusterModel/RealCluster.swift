@@ -7,13 +7,20 @@ package struct RealCluster: Codable, Hashable, Sendable {
     /// The probes that it has or may have, and that the copy lacks.
     package var droppedProbes: [Container.Probe.Role] = []
     package var servesKubernetes = false
+    /// False if its apiservers do not compact the history; the flags of a copied control plane say so instead.
+    package var kubernetesCompacts: Bool?
+    package var controlPlane: RealControlPlane?
 
     package init() {}
 }
 
 /// A difference between a copy and its real cluster.
 package struct CopyDifference: Sendable {
-    package enum Subject: String, Sendable, CaseIterable { case release, flags, probes, limits }
+    package enum Subject: String, Sendable, CaseIterable {
+        case release, flags, probes, limits, controlPlane
+
+        package var text: String { self == .controlPlane ? "control plane" : self.rawValue }
+    }
 
     /// Nil if no result depends on it.
     package let subject: Subject?

@@ -8,6 +8,9 @@ package struct Service: Codable, Hashable, Sendable {
         package var command: [String] = []
         /// A loopback port whose `/readyz` must answer with 200, over TLS.
         package var port: Int?
+        /// The paths of the client certificate and its key for that request.
+        package var certificate: String?
+        package var key: String?
         package var timeout = Duration.seconds(60)
 
         package init() {}

@@ -11,6 +11,7 @@ package enum HeaderKey: String {
     case release, flagNames, servesKubernetes, differsIn, assessCommand, advisedCommand
     case indirectFlags, doubtfulProbes
     case endpointCheck, endpointTiming, endpointCloses, topology
+    case anonymousAuth, kubernetesCompacts
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

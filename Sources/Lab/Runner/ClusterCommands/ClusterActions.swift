@@ -85,7 +85,11 @@ package struct ClusterActions: Sendable {
         let client = try await self.directory.runningClient()
         let status = try await client.status()
         let pauses = try ActivePauses(
-            holding: status.members(meantBy: targets, whoAre: .paused),
+            holding: status.members(
+                meantBy: targets,
+                whoAre: .paused,
+                in: self.directory.cluster()
+            ),
             among: status.activeFaults,
             frozen: status.reachability.frozen,
             members: status.processes.map(\.member)
@@ -100,7 +104,11 @@ package struct ClusterActions: Sendable {
 
     package func start(_ targets: [String], note: (String) -> Void) async throws -> MemberResult {
         let client = try await self.directory.runningClient()
-        let names = try await client.status().members(meantBy: targets, whoAre: .down)
+        let names = try await client.status().members(
+            meantBy: targets,
+            whoAre: .down,
+            in: self.directory.cluster()
+        )
         try await StartedMembers(names, of: client).start().forEach(note)
         return try await Self.rows(names, of: client)
     }
@@ -108,15 +116,20 @@ package struct ClusterActions: Sendable {
     package func stop(_ targets: [String]) async throws -> MemberResult {
         try self.consent.requireToStop(in: self.directory)
         let client = try await self.directory.runningClient()
-        let names = try await client.members(meantBy: targets)
-        try await client.send(.stop(members: names))
+        let cluster = try self.directory.cluster()
+        let names = try await client.processes(meantBy: targets, in: cluster)
+        // An apiserver needs its member until it has shut down.
+        let components = (cluster?.componentNames ?? []).reversed().filter(names.contains)
+        try await client.send(
+            .stop(members: components + names.filter { !components.contains($0) })
+        )
         return try await Self.rows(names, of: client)
     }
 
     package func restart(_ targets: [String], note: (String) -> Void) async throws -> MemberResult {
         try self.consent.requireToStop(in: self.directory)
         let client = try await self.directory.runningClient()
-        let names = try await client.members(meantBy: targets)
+        let names = try await client.processes(meantBy: targets, in: self.directory.cluster())
         try await StartedMembers(names, of: client).restart().forEach(note)
         return try await Self.rows(names, of: client)
     }

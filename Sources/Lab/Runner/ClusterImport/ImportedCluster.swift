@@ -19,6 +19,10 @@ package struct ImportedCluster {
         package init() {}
     }
 
+    private static let endpointHint =
+        "# If a load balancer is in front of the apiservers, add under kubernetes:\n#   endpoint: {check: tcp, interval: 2s, failureThreshold: 3}\n"
+    private static let backupsHint =
+        "# If the cluster has regular backups:\n# backups: {every: 1h, keep: 24}\n"
     private static let zonesHint =
         "# If the members are in several zones:\n# zones: {names: [a, b, c], roundTrip: 2ms, bandwidth: 1gbit}\n"
 
@@ -58,7 +62,16 @@ package struct ImportedCluster {
         self.keys += security + [("store", .object(store))]
         self.describeRealCluster(besides: tunings.count == count ? tunings : [common])
         self.addContainer(on: EtcdRelease(release))
-        self.addKubernetes(members: count)
+        if let (minutes, keep) = self.input.backups {
+            self.keys.append(
+                (
+                    "backups",
+                    .object([("every", .milliseconds(minutes * 60_000)), ("keep", .integer(keep))])
+                )
+            )
+        }
+        try self.addKubernetes(members: count)
+        self.input.noteUnusedFiles()
     }
 
     package var text: String {
@@ -74,7 +87,14 @@ package struct ImportedCluster {
             TextWrap.wrapped("# " + UnitText.comment($0)).split(separator: "\n")
         }
         .map { "# \($0.drop { "# ".contains($0) })\n" }.joined()
-            + JSONText.object(self.keys).yaml + realCluster.yaml(inlineFrom: 2) + Self.zonesHint
+            + JSONText.object(self.keys).yaml + realCluster.yaml(inlineFrom: 2) + self.hints
+    }
+
+    /// Examples of the keys that the input cannot supply.
+    private var hints: String {
+        var text = self.options.addsKubernetes ? Self.endpointHint : ""
+        if self.input.backups == nil { text += Self.backupsHint }
+        return text + Self.zonesHint
     }
 
     /// The members of the cluster that `--member` selects, or of the only one.
@@ -276,21 +296,22 @@ package struct ImportedCluster {
         }
     }
 
-    private mutating func addKubernetes(members: Int) {
-        if self.options.addsKubernetes {
-            self.keys.append(
-                (
-                    "kubernetes",
-                    .object([
-                        ("topology", .string("stacked")),
-                        ("controllerManagers", .integer(min(members, 9))),
-                    ])
-                )
-            )
-        } else if self.members[0].launch.isControlPlane {
-            self.input.note(
+    private mutating func addKubernetes(members: Int) throws(YAMLError) {
+        let settings = try ControlPlaneSettings(self.input)
+        let plane = ImportedControlPlane(settings, members: members, supplied: self.input.supplied)
+        guard self.options.addsKubernetes else {
+            guard self.members[0].launch.isControlPlane else { return }
+            if !plane.copy.compacts { self.realCluster.kubernetesCompacts = false }
+            return self.input.note(
                 "This is the etcd of a Kubernetes cluster; --kubernetes adds a control plane to the copy."
             )
+        }
+        self.keys.append(("kubernetes", ControlPlane.keys.document(plane.copy)))
+        self.realCluster.controlPlane = plane.real
+        for sentence in plane.notes { self.input.note(sentence) }
+        for (index, file) in self.input.files.enumerated() where settings.paths.contains(file.path)
+        {
+            self.input.files[index].isUsed = true
         }
     }
 }

@@ -19,6 +19,7 @@ import Testing
         ("check: tcp, closeConnections: true", "shutdown-sessions", "httpchk"),
         ("check: livez, interval: 500ms, failureThreshold: 1", "500ms fall 1 rise 2", "readyz"),
         ("check: healthz, successThreshold: 7", "2000ms fall 3 rise 7", "readyz"),
+        ("idleTimeout: 35s", "timeout server 35000ms", "24h"),
     ])
     func `HAProxy accepts the configuration`(
         _ keys: String,

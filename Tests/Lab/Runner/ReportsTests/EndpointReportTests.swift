@@ -47,6 +47,16 @@ import Verdicts
         #expect(report.assessment.review?.edits == (isAdvised ? [.setEndpointCheck(.readyz)] : []))
     }
 
+    @Test(arguments: [false, true])
+    func `the advised check has its condition`(_ refusesAnonymous: Bool) throws {
+        let run = try self.run(refusesAnonymous ? ["anonymousAuth": "no"] : [:])
+        let report = run.report(through: ["endpoint"], scattered: Self.fault)
+        let advice = try #require(report.assessment.review?.advice.first)
+        #expect(advice.change.contains("client certificate") && advice.change.contains("401"))
+        #expect(advice.change.contains("If they refuse anonymous access") != refusesAnonymous)
+        #expect(advice.edits.contains(.addEndpointCertificate) == refusesAnonymous)
+    }
+
     @Test(
         arguments: [(20, 9_000, false), (900, 9_000, true), (900, 950, false)]
             as [(Int64, Int64, Bool)]

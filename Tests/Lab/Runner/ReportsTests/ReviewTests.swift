@@ -71,6 +71,10 @@ import Verdicts
             (["startupCheck": "health", "release": "3.4.23"], []),
             (["autoCompaction": "no", "servesKubernetes": "no"], [.compaction]),
             (["autoCompaction": "no", "servesKubernetes": "yes"], []),
+            (
+                ["autoCompaction": "no", "servesKubernetes": "yes", "kubernetesCompacts": "no"],
+                [.compaction]
+            ),
             (["skipsSyncs": "yes", "zones": "n1=a n2=a n3=b"], [.sync, .zones]),
         ] as [([String: String], [Advice.Kind])]
     )

@@ -26,6 +26,7 @@ extension ControlPlane {
             .endpointTiming:
                 "\(endpoint.intervalMilliseconds) \(endpoint.failureThreshold) \(endpoint.successThreshold)",
             .endpointCloses: endpoint.closesConnections ? "yes" : "no",
+            .anonymousAuth: self.refusesAnonymous ? "no" : nil,
             .topology: self.topology.rawValue,
         ])
     }

@@ -130,7 +130,9 @@ extension ReviewEvidence {
     /// Whether neither the members nor a known client compact the history; nil if the clients are unknown.
     var lacksCompaction: Bool? {
         let isOff = self.course.history[.autoCompaction] == "no" || self.retainsTimeAsRevisions
-        guard isOff, self.cluster.servesKubernetes != true else { return false }
+        let kubernetesCompacts =
+            self.cluster.servesKubernetes == true && !self.cluster.lacksKubernetesCompaction
+        guard isOff, !kubernetesCompacts else { return false }
         guard let revision = self.snapshot?.revision, let compacted = self.snapshot?.compactRevision
         else { return self.cluster.servesKubernetes == nil ? nil : true }
         // A client that compacts regularly leaves only a small part of all revisions.
@@ -143,9 +145,13 @@ extension ReviewEvidence {
             self.retainsTimeAsRevisions
             ? ", because the mode revision counts each nanosecond of the retention as a revision"
             : ""
+        let condition =
+            self.cluster.lacksKubernetesCompaction
+            ? "Nor do the apiservers, whose etcd-compaction-interval is 0. Unless another client does,"
+            : "Unless a client such as Kubernetes does,"
         let clients =
             self.snapshot?.compactRevision == nil
-            ? "Unless a client such as Kubernetes does,"
+            ? condition
             : "The snapshot shows no regular compaction by a client either, so"
         return Advice(
             kind: .compaction,

@@ -15,6 +15,8 @@ struct AssessedCluster {
     let container: Container
     /// Nil if it is unknown.
     let servesKubernetes: Bool?
+    /// Whether its apiservers are set not to compact the history.
+    let lacksKubernetesCompaction: Bool
     let differences: [CopyDifference.Subject]
 
     init(of course: RunCourse) {
@@ -31,6 +33,7 @@ struct AssessedCluster {
         self.flags = history.words(of: .flagNames)
         self.indirectFlags = history.words(of: .indirectFlags)
         self.hasDoubtfulProbes = history[.doubtfulProbes] != nil
+        self.lacksKubernetesCompaction = history[.kubernetesCompacts] == "no"
         self.servesKubernetes =
             history[.kubernetes] != nil ? true : history[.servesKubernetes].map { $0 == "yes" }
 

@@ -25,13 +25,21 @@ extension ReviewEvidence {
         else { return nil }
         let missed = self.trials(.member, .zone).filter { self.isMissed($0, by: endpoint) }
         guard let worst = missed.worstForRequests else { return nil }
+        let refusesAnonymous = self.course.history[.anonymousAuth] == "no"
+        // The real apiservers may restrict anonymous access in ways that the copy does not show.
+        let condition =
+            refusesAnonymous
+            ? "with a client certificate. They have anonymous-auth=false, so a check without credentials"
+            : "once each of them answers 200 to its request. If they refuse anonymous access, as with anonymous-auth=false, give it a client certificate first: a check without credentials"
         return Advice(
             kind: .endpointCheck,
-            change: "Make the load balancer of the apiservers check /readyz.",
+            change:
+                "Make the load balancer of the apiservers check /readyz, \(condition) gets 401 and takes every apiserver out.",
             evidence:
                 "In the step \"\(worst.step.title)\", its \(endpoint.settings.check.text) check took no apiserver out, and \(worst.failures.text) of requests failed.",
             source: "Kubernetes' page \"Kubernetes API health endpoints\"",
             edits: [.setEndpointCheck(.readyz)]
+                + (refusesAnonymous ? [.addEndpointCertificate] : [])
         )
     }
 

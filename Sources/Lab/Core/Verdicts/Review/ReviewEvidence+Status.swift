@@ -98,6 +98,6 @@ extension ReviewEvidence {
         }
         guard !subjects.isEmpty else { return nil }
         let verb = self.cluster.release == nil ? "may differ" : "differs"
-        return "The copy \(verb) in its \(subjects.map(\.rawValue).joined(separator: " and "))."
+        return "The copy \(verb) in its \(subjects.map(\.text).joined(separator: " and "))."
     }
 }

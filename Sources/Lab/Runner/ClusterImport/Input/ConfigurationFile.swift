@@ -37,7 +37,16 @@ extension Input {
             return value.keyNames.contains(where: EtcdFlags.isKnown)
         }
         // Members may share one file, or mount their own under one name.
-        return self.file(named: path) { isConfiguration($0) || isPlausible($0) }
+        return self.file(named: path) { isConfiguration($0) || isPlausible($0) || $0.isEmpty }
             ?? self.unusedFile(where: isConfiguration) ?? self.files.last(where: isConfiguration)
+            ?? self.unusedFile { $0.isEmpty && $0.name.contains(/\.ya?ml$/) }
+    }
+}
+
+extension Input.File {
+    /// Whether it is YAML with nothing but comments and keys without values.
+    var isEmpty: Bool {
+        guard let documents = try? self.documents() else { return false }
+        return documents.allSatisfy { $0.content == .null || $0.isMapping && $0.entries.isEmpty }
     }
 }

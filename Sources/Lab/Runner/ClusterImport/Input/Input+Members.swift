@@ -24,12 +24,15 @@ extension Input {
             let value = documents.first.map { $0.value["kind"] ?? $0.value }
             throw YAMLError(unrecognisedAt: value?.position ?? self.files[0].start)
         }
+        return members
+    }
+
+    mutating func noteUnusedFiles() {
         for file in self.files where !file.isUsed {
             self.note(
                 "Nothing is copied from \(file.path), because etcd's command does not lead to that file."
             )
         }
-        return members
     }
 
     private mutating func members(

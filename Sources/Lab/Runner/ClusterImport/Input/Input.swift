@@ -44,6 +44,8 @@ struct Input {
     private(set) var notes: [String] = []
     /// The names of the settings that the copy lacks.
     var dropped: Set<String> = []
+    /// The schedule of snapshots, if the files have one that the copy can follow.
+    var backups: (periodMinutes: Int, keep: Int)?
     private var standIns: [String: File] = [:]
     /// The characters that expansions may still produce, against scripts that double a variable again and again.
     private var budget = 16 << 20

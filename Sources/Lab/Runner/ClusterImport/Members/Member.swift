@@ -129,14 +129,25 @@ struct Member {
         _ input: inout Input
     ) throws(YAMLError) {
         let path = setting.value
-        let file = self.launch.mounts[path] ?? input.configurationFile(for: path)
-        guard let document = try file?.documents().first else {
-            throw YAMLError(missing: path, at: setting.position)
+        guard let file = self.launch.mounts[path] ?? input.configurationFile(for: path) else {
+            let namesake = input.files.first {
+                $0.name == path.fileName && $0.path != setting.position.file
+            }
+            guard let namesake else { throw YAMLError(missing: path, at: setting.position) }
+            throw YAMLError(
+                at: namesake.start,
+                "found no setting of etcd in YAML here; give a copy of the file that --config-file names"
+            )
         }
         if self.settings.count > 1 {
             input.note("As in etcd, the configuration file overrides all flags and variables.")
         }
         self.settings = [:]
+        guard !file.isEmpty, let document = try file.documents().first else {
+            return input.note(
+                "The configuration file has no settings, so etcd runs with its defaults."
+            )
+        }
         self.read(document, supplied: input.supplied)
     }
 

@@ -51,6 +51,8 @@ package struct EditedClusterFile {
             self.container?.livenessProbe = probe
         case .setEndpointCheck(let check):
             self.document["kubernetes"]["endpoint"]["check"] = .word(check)
+        case .addEndpointCertificate:
+            self.document["kubernetes"]["endpoint"]["clientCertificate"] = .boolean(true)
         case .addMembers(let total):
             self.addMembers(total: total)
         case .spread(let zones):

@@ -1,10 +1,11 @@
-import YAMLFiles
+package import YAMLFiles
 import Basics
-import ClusterModel
+package import ClusterModel
+import Faults
 import Platform
 
 extension ControlPlane {
-    static let keys = FileKeys<ControlPlane, ControlPlane>(
+    package static let keys = FileKeys<ControlPlane, ControlPlane>(
         "kubernetes",
         "kube-apiservers and controller-managers."
     ) { keys in
@@ -51,6 +52,13 @@ extension ControlPlane {
             "Additional flags of the apiservers.",
             read: { $0.apiserverFlags = $1.settings(ServerFlag.init) },
             write: { JSONText.settings($0.apiserverFlags.map { ($0.name, $0.value) }) }
+        )
+        keys.add(
+            "apiserverGracePeriod",
+            .duration,
+            "The time between SIGTERM and SIGKILL for an apiserver. Default: 10s more than the delays in its shutdown flags.",
+            read: { $0.apiserverGracePeriod = $1.duration },
+            write: { $0.apiserverGracePeriod.map { .string(SpanText.whole($0)) } }
         )
         keys.add(
             "controllerManagerFlags",
@@ -109,6 +117,8 @@ extension ClusterSpec {
         let reserved = (plane.apiserverFlags + plane.controllerManagerFlags).first {
             Self.reservedFlags.contains($0.name)
         }
+        let isCheckAnonymous =
+            plane.endpoint.map { $0.check != .tcp && $0.hasClientCertificate != true } ?? false
         let rules: [(isBroken: Bool, message: String)] = [
             (
                 cluster.usesSystemd || cluster.members.contains { !$0.isLocal },
@@ -127,6 +137,10 @@ extension ClusterSpec {
             (
                 plane.managers.count > plane.ports.count,
                 "each controller-manager needs an apiserver of its own; lower controllerManagers"
+            ),
+            (
+                plane.refusesAnonymous && isCheckAnonymous,
+                "with anonymous-auth=false, the endpoint's check gets 401 and takes every apiserver out; give the endpoint clientCertificate: true or check: tcp"
             ),
             (taken != nil, "\(taken ?? "") is the name of a Kubernetes component; choose another"),
             (reserved != nil, "--\(reserved?.name ?? "") is derived by Tern; remove it"),

@@ -1,5 +1,6 @@
 import Basics
 import ClusterModel
+import Faults
 import YAMLFiles
 
 extension ControlPlaneEndpoint {
@@ -18,7 +19,10 @@ extension ControlPlaneEndpoint {
             "interval",
             .duration,
             "The time between checks, and the timeout of each. Default: 2s.",
-            check: { $0.intervalMilliseconds = Self.interval($1, &$2) ?? $0.intervalMilliseconds },
+            check: {
+                $0.intervalMilliseconds =
+                    Self.milliseconds($1, atMost: .seconds(60), &$2) ?? $0.intervalMilliseconds
+            },
             write: { .milliseconds($0.intervalMilliseconds) }
         )
         keys.add(
@@ -43,6 +47,22 @@ extension ControlPlaneEndpoint {
             write: { .boolean($0.closesConnections) }
         )
         keys.add(
+            "clientCertificate",
+            .boolean,
+            "Whether the check presents a client certificate, as apiservers without anonymous access require. Default: false.",
+            read: { $0.hasClientCertificate = $1.boolean == true ? true : nil },
+            write: { $0.hasClientCertificate.map(JSONText.boolean) }
+        )
+        keys.add(
+            "idleTimeout",
+            .duration,
+            "The time after which a connection without traffic is closed. Default: 24h.",
+            check: {
+                $0.idleTimeoutMilliseconds = Self.milliseconds($1, atMost: .seconds(86_400), &$2)
+            },
+            write: { $0.idleTimeoutMilliseconds.map(JSONText.milliseconds) }
+        )
+        keys.add(
             "binary",
             .text(ClusterDescription.pathForm),
             "The path of haproxy, relative to this file. Default: PATH, /usr/sbin, then tern/haproxy/bin under $XDG_CACHE_HOME or ~/.cache.",
@@ -51,10 +71,18 @@ extension ControlPlaneEndpoint {
         )
     }
 
-    private static func interval(_ value: YAMLValue, _ problems: inout [YAMLProblem]) -> Int? {
+    private static func milliseconds(
+        _ value: YAMLValue,
+        atMost limit: Duration,
+        _ problems: inout [YAMLProblem]
+    ) -> Int? {
         guard let span = value.duration else { return nil }
-        if (.milliseconds(100) ... .seconds(60)).contains(span) { return value.milliseconds }
-        problems.append(value.problem("expected a time from 100ms to 1m, found \(value.text)"))
+        if (.milliseconds(100)...limit).contains(span) { return value.milliseconds }
+        problems.append(
+            value.problem(
+                "expected a time from 100ms to \(SpanText.whole(limit)), found \(value.text)"
+            )
+        )
         return nil
     }
 }

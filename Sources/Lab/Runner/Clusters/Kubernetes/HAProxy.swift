@@ -10,10 +10,13 @@ package struct HAProxy {
 
     private let endpoint: ControlPlaneEndpoint
     private let servers: [(name: String, port: Int)]
+    /// The path of the file with the client certificate of its check, and the key.
+    let credentials: String
 
     package init?(_ cluster: ResolvedCluster) {
         guard let plane = cluster.kubernetes, let endpoint = plane.endpoint else { return nil }
         self.endpoint = endpoint
+        self.credentials = "\(KubernetesSecrets.path(of: cluster))/endpoint.pem"
         self.servers = zip(cluster.apiserverNames, plane.ports).map { ($0, $1) }
     }
 
@@ -43,10 +46,14 @@ package struct HAProxy {
         if let path = endpoint.check.path {
             lines += ["option httpchk GET \(path)", "http-check expect status 200"]
             options += " check-ssl verify none"
+            if endpoint.hasClientCertificate == true {
+                options += " crt '\(self.credentials.replacing("'", with: #"'\''"#))'"
+            }
         }
         if endpoint.closesConnections { options += " on-marked-down shutdown-sessions" }
         lines.append("default-server \(options)")
         lines += self.servers.map { "server \($0.name) 127.0.0.1:\($0.port)" }
+        let idleTimeout = endpoint.idleTimeoutMilliseconds.map { "\($0)ms" } ?? "24h"
         return """
             global
                 log stdout format iso daemon
@@ -64,8 +71,8 @@ package struct HAProxy {
                 retries 1
                 option redispatch
                 timeout connect 5s
-                timeout client 24h
-                timeout server 24h
+                timeout client \(idleTimeout)
+                timeout server \(idleTimeout)
                 \(lines.joined(separator: "\n    "))
 
             """

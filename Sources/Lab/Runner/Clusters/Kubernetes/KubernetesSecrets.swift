@@ -12,12 +12,16 @@ package struct KubernetesSecrets {
 
     package init?(_ cluster: ResolvedCluster) {
         guard let plane = cluster.kubernetes else { return nil }
-        self.path = "\(ClusterSecrets(cluster).path)/kubernetes"
+        self.path = Self.path(of: cluster)
         self.balancer = HAProxy(cluster)
         let endpoints =
             plane.endpoint.map { [(name: ControlPlaneEndpoint.name, port: $0.port)] } ?? []
         self.contexts =
             endpoints + zip(cluster.apiserverNames, plane.ports).map { (name: $0, port: $1) }
+    }
+
+    static func path(of cluster: ResolvedCluster) -> String {
+        "\(ClusterSecrets(cluster).path)/kubernetes"
     }
 
     /// It has a context for the endpoint and for each apiserver, and selects the first.
@@ -41,6 +45,7 @@ package struct KubernetesSecrets {
         try Files.makeDirectories(self.path)
         let wanted: [(String, Issuance.Usage?)] = [
             ("ca", nil), ("apiserver", .server), ("service-account", .server), ("admin", .client),
+            ("endpoint", .client),
         ]
         for (name, usage) in wanted where !Files.exists(self.pair(name).certificate) {
             var issuance = Issuance(
@@ -49,12 +54,15 @@ package struct KubernetesSecrets {
                 usage: usage,
                 days: 3_650
             )
-            if usage == .client { issuance.organization = "system:masters" }
+            if name == "admin" { issuance.organization = "system:masters" }
             let made = try issuance.issue(by: usage == nil ? nil : Authority(self.pair("ca")))
             try Files.writeAtomically(made.key, to: self.pair(name).key, mode: 0o600)
             try Files.writeAtomically(made.certificate, to: self.pair(name).certificate)
         }
         if let balancer = self.balancer {
+            let pair = self.pair("endpoint")
+            let credentials = try Files.read(pair.certificate) + Files.read(pair.key)
+            try Files.writeAtomically(credentials, to: balancer.credentials, mode: 0o600)
             try Files.writeAtomically(balancer.configuration.utf8, to: self.balancerConfiguration)
         }
         var lines = [

@@ -19,6 +19,8 @@ extension ResolvedCluster {
             (service.directory, service.restart, service.readiness.timeout) = (
                 secrets.path, .always, .seconds(180)
             )
+            service.readiness.certificate = secrets.pair("admin").certificate
+            service.readiness.key = secrets.pair("admin").key
             return service
         }
         let listenPorts = plane.endpoint?.listenPorts ?? plane.ports
@@ -86,6 +88,13 @@ extension ResolvedCluster {
         return flags.compactMap { name, value in value.map { ServerFlag(name, $0) } }
     }
 
+    /// The time between SIGTERM and SIGKILL for a component.
+    fileprivate func gracePeriod(ofComponent name: String) -> Duration {
+        let usual = Duration.seconds(10)
+        guard let plane = self.kubernetes, self.apiserverNames.contains(name) else { return usual }
+        return plane.apiserverGracePeriod ?? plane.shutdownDelay + usual
+    }
+
     package func checkComponentsAreInstalled() throws(ClustersError) {
         if let obstacle = HAProxy(self)?.obstacle {
             throw ClustersError("starting cluster \(self.name)", "\(obstacle); \(HAProxy.remedy)")
@@ -107,6 +116,11 @@ extension UnitRenderer {
         let words =
             [UnitText.listItem(service.command[0])]
             + service.command.dropFirst().map(UnitText.commandWord)
+        // A unit takes 0 for no limit.
+        let grace = max(
+            1,
+            Int(self.cluster.gracePeriod(ofComponent: service.name) / .milliseconds(1))
+        )
         let lines = [
             "# Rendered by Tern from \(self.source).", "", "[Unit]",
             "Description=\(service.name) of cluster \(self.cluster.name)",
@@ -114,7 +128,7 @@ extension UnitRenderer {
             "Environment=\(UnitText.listItem("HOME=\(service.directory)"))",
             "ExecStart=\(words.joined(separator: " \\\n    "))",
             "Restart=\(service.restart.rawValue)", "RestartSec=1", "TimeoutStartSec=0",
-            "TimeoutStopSec=10", "",
+            "TimeoutStopSec=\(TimeSpan.text(milliseconds: grace))", "",
         ]
         return Unit(
             name: "\(self.cluster.unitPrefix)-\(service.name).service",

@@ -53,7 +53,11 @@ extension ResolvedCluster {
             )
         }
         let probes = Container.Probe.Role.allCases.compactMap(self.difference(ofProbe:))
-        return all + probes.map { CopyDifference(.probes, $0) }
+        all += probes.map { CopyDifference(.probes, $0) }
+        if let copy = self.kubernetes, let real = self.realCluster?.controlPlane {
+            all += real.differences(of: copy).map { CopyDifference(.controlPlane, $0) }
+        }
+        return all
     }
 
     private var releaseDifference: String? {

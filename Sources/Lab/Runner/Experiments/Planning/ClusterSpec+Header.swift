@@ -104,11 +104,13 @@ extension ResolvedCluster {
         let subjects = CopyDifference.Subject.allCases.filter { subject in
             differences.contains { $0.subject == subject }
         }
+        let compacts = self.realCluster?.kubernetesCompacts ?? self.kubernetes?.compacts
         let startup = self.container?.startupProbe
         let liveness = self.container?.livenessProbe
         return HeaderKey.fields([
             .release: self.release,
             .servesKubernetes: self.realCluster.map { $0.servesKubernetes ? "yes" : "no" },
+            .kubernetesCompacts: compacts == false ? "no" : nil,
             .differences: differences.map(\.sentence).headerValue,
             .differsIn: subjects.map(\.rawValue).headerValue,
             .doubtfulProbes: self.hasDoubtfulProbes ? "yes" : nil,

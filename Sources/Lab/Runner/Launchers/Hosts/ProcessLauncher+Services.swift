@@ -106,7 +106,7 @@ extension ProcessLauncher {
                         like: plan,
                         in: self.members[name]?.namespace
                     ),
-                    await Self.isReady(port: readiness.port),
+                    await Self.answersReady(readiness),
                     self.members[name]?.child === child
                 {
                     return self.becomeReady(name)
@@ -116,10 +116,13 @@ extension ProcessLauncher {
         }
     }
 
-    private static func isReady(port: Int?) async -> Bool {
-        guard let port else { return true }
+    private static func answersReady(_ readiness: Service.Readiness) async -> Bool {
+        guard let port = readiness.port else { return true }
         var settings = TLSSettings()
         settings.verifiesServers = false
+        if let certificate = readiness.certificate, let key = readiness.key {
+            settings.pair = .init(certificate: certificate, key: key)
+        }
         let response = try? await HTTPClient.get(
             MemberURL(.https, "127.0.0.1", port),
             path: "/readyz",
@@ -153,11 +156,12 @@ extension ProcessLauncher {
     /// Signals a service's processes, and returns when its exit is recorded.
     func end(service name: String, _ child: ChildProcess, with signal: Int32) async {
         self.members[name]?.isSignalled = true
+        let grace = self.members[name]?.service.unit.timeoutStop ?? Self.grace
         for signal in [signal, SIGKILL] where child.exitStatus == nil {
             self.broadcast.send(MemberEvent(signal: signal, to: name, pid: child.pid))
             self.members[name]?.tree?.signal(signal)
             self.members[name]?.tree?.signal(SIGCONT)
-            await pollUntil(within: Self.grace, every: .milliseconds(2)) { child.exitStatus != nil }
+            await pollUntil(within: grace, every: .milliseconds(2)) { child.exitStatus != nil }
         }
         await self.untilForgotten(name, child)
     }

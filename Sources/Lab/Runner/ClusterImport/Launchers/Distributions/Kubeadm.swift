@@ -22,16 +22,21 @@ enum Kubeadm {
         return document["kind"]?.string == "ClusterConfiguration" && isOwnGroup
     }
 
-    static func members(
-        of documents: [YAMLValue],
-        _ input: inout Input
-    ) throws(YAMLError) -> [Member] {
+    /// The configurations among documents, including those in a ConfigMap.
+    static func configurations(in documents: [YAMLValue]) throws(YAMLError) -> [YAMLValue] {
         var all = documents
         for entry in documents.flatMap({ $0["data"]?.entries ?? [] })
         where entry.key == "ClusterConfiguration" {
             all += try Input.File(embedded: entry).documents()
         }
-        let configurations = all.filter(Self.isConfiguration)
+        return all.filter(Self.isConfiguration)
+    }
+
+    static func members(
+        of documents: [YAMLValue],
+        _ input: inout Input
+    ) throws(YAMLError) -> [Member] {
+        let configurations = try Self.configurations(in: documents)
         guard let position = configurations.first?.position else { return [] }
         var launch = Launch(distribution: "kubeadm", flags: Self.flags, at: position, &input)
         launch.podContainer = try StrictYAML.parse(Self.container, file: position.file)

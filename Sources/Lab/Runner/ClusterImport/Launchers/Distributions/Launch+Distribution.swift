@@ -25,18 +25,21 @@ extension Launch {
         )
     }
 
-    /// Adds the `extraArgs` of a section, which are a mapping or a list of names and values.
+    /// Adds the `extraArgs` of a section.
     mutating func add(_ section: YAMLValue?, reading keys: [String], _ input: inout Input) {
         let arguments = section?["extraArgs"]
         self.position = arguments?.position ?? self.position
-        self.words += (arguments?.entries ?? []).map {
-            "--\($0.key)=\($0.value.asList.map(\.text).joined(separator: ","))"
-        }
-        self.words += (arguments?.items ?? []).map {
-            "--\($0["name"]?.text ?? "")=\($0["value"]?.text ?? "")"
-        }
+        self.words += arguments?.extraArguments ?? []
         input.dropped.formUnion(
             (section?.entries ?? []).map(\.key).filter { $0 != "extraArgs" && !keys.contains($0) }
         )
+    }
+}
+
+extension YAMLValue {
+    /// The arguments in an `extraArgs`, which is a mapping or a list of names and values.
+    var extraArguments: [String] {
+        self.entries.map { "--\($0.key)=\($0.value.asList.map(\.text).joined(separator: ","))" }
+            + self.items.map { "--\($0["name"]?.text ?? "")=\($0["value"]?.text ?? "")" }
     }
 }

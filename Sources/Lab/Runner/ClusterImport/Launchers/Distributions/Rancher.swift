@@ -11,7 +11,8 @@ enum Rancher {
         "cluster-init", "control-plane-resource-limits", "datastore-endpoint", "disable-etcd",
         "etcd-arg", "etcd-arg+", "etcd-disable-snapshots", "etcd-expose-metrics", "etcd-s3",
         "etcd-snapshot-retention", "etcd-snapshot-schedule-cron", "kube-apiserver-arg", "tls-san",
-        "write-kubeconfig-mode",
+        "write-kubeconfig-mode", "kube-apiserver-arg+", "kube-controller-manager-arg",
+        "kube-controller-manager-arg+",
     ]
 
     static func matches(_ document: YAMLValue) -> Bool {
@@ -26,12 +27,11 @@ enum Rancher {
         _ input: inout Input
     ) throws(YAMLError) -> [Member] {
         try Self.checkDatastore(of: documents, &input)
-        var arguments: [YAMLValue] = []
+        let arguments = Self.list("etcd-arg", in: documents)
         for document in documents {
-            arguments = document["etcd-arg"]?.asList ?? arguments
-            arguments += document["etcd-arg+"]?.asList ?? []
             input.dropped.formUnion(document.keyNames.filter { $0.contains(/^etcd-(?!arg)|probe/) })
         }
+        Self.readBackups(of: documents, &input)
         let position = (arguments.first ?? documents[0]).position
         var launch = Launch(distribution: "k3s and RKE2", flags: Self.flags, at: position, &input)
         launch.hasUnknownProbe = true
@@ -46,6 +46,43 @@ enum Rancher {
             }
         }
         return try launch.members(&input)
+    }
+
+    /// The items of a key; a later file replaces them, or adds to them with a plus after the key.
+    static func list(_ key: String, in documents: [YAMLValue]) -> [YAMLValue] {
+        var items: [YAMLValue] = []
+        for document in documents {
+            items = document[key]?.asList ?? items
+            items += document["\(key)+"]?.asList ?? []
+        }
+        return items
+    }
+
+    /// Copies a schedule of snapshots that has a constant period.
+    private static func readBackups(of documents: [YAMLValue], _ input: inout Input) {
+        func value(_ key: String) -> String? { Self.list(key, in: documents).last?.text }
+        let (cron, retention) = ("etcd-snapshot-schedule-cron", "etcd-snapshot-retention")
+        guard (value("etcd-disable-snapshots") ?? "false") == "false",
+            let minutes = value(cron).flatMap(Self.periodMinutes),
+            let keep = Int(value(retention) ?? "5"), (1...10_000).contains(keep)
+        else { return }
+        input.backups = (minutes, keep)
+        input.dropped.subtract([cron, retention])
+    }
+
+    /// Nil unless the schedule has one of the common forms with a constant period.
+    private static func periodMinutes(ofCron text: String) -> Int? {
+        func step(_ field: Substring, dividing whole: Int) -> Int? {
+            if field == "*" { return 1 }
+            if Int(field) != nil { return whole }
+            guard let step = Int(field.trimmingPrefix("*/")), step > 0 else { return nil }
+            return whole.isMultiple(of: step) ? step : nil
+        }
+        let fields = text.split(separator: " ")
+        guard fields.dropFirst(2) == ["*", "*", "*"], let minutes = step(fields[0], dividing: 60),
+            let hours = step(fields[1], dividing: 24), minutes == 60 || hours == 1
+        else { return nil }
+        return minutes * hours
     }
 
     /// Refuses a server that runs no etcd, and remarks on one that may not.

@@ -1,0 +1,155 @@
+import ClusterModel
+import YAMLFiles
+
+/// The settings of a control plane, from a distribution's configuration and from the components' pods.
+struct ControlPlaneSettings {
+    typealias Component = RealControlPlane.Component
+
+    /// The kubelet's default.
+    private static let podGraceSeconds = 30
+    /// Talos, k3s and RKE2 give this flag to every apiserver.
+    private static let noAnonymousAccess = "--anonymous-auth=false"
+
+    /// The values by name; a component that the input does not describe has no entry.
+    private(set) var flags: [Component: [String: String]] = [:]
+    /// The names of the settings that are not flags, none of which is copied.
+    private(set) var others: Set<String> = []
+    private(set) var release: String?
+    private(set) var hasEndpoint: Bool?
+    private(set) var hasExternalEtcd = false
+    private(set) var apiserverGraceSeconds: Int?
+    private(set) var notes: [String] = []
+    /// The paths of the files that have any of this.
+    private(set) var paths: Set<String> = []
+
+    init(_ input: Input) throws(YAMLError) {
+        var documents: [YAMLValue] = []
+        for file in input.files where file.kind == .yaml { documents += try file.documents() }
+        for document in try Kubeadm.configurations(in: documents) { self.read(kubeadm: document) }
+        self.read(talos: documents.filter(Self.isTalos))
+        self.read(rancher: documents.filter(Rancher.matches))
+        // A pod has the whole command line, so it replaces the flags of a configuration.
+        for component in Component.allCases { self.readPods(of: component, among: documents) }
+    }
+
+    /// A patch may have nothing but the section of a component.
+    private static func isTalos(_ document: YAMLValue) -> Bool {
+        Talos.matches(document) || document[path: "cluster.apiServer"] != nil
+            || document[path: "cluster.controllerManager"] != nil
+    }
+
+    private mutating func read(kubeadm document: YAMLValue) {
+        self.readSections(of: document)
+        self.readRelease(in: document["kubernetesVersion"])
+        if document["controlPlaneEndpoint"]?.text.isEmpty == false { self.hasEndpoint = true }
+        if document[path: "etcd.external"] != nil { self.hasExternalEtcd = true }
+        self.others.formUnion(document.keyNames.intersection(["featureGates"]))
+    }
+
+    private mutating func read(talos documents: [YAMLValue]) {
+        guard !documents.isEmpty else { return }
+        self.addDefaults(of: "Talos")
+        for cluster in documents.compactMap({ $0["cluster"] }) {
+            self.readSections(of: cluster)
+            self.readRelease(in: cluster[path: "apiServer.image"])
+            if cluster[path: "controlPlane.endpoint"] != nil { self.hasEndpoint = true }
+            self.others.formUnion(cluster.keyNames.filter { $0.hasSuffix("EncryptionSecret") })
+        }
+    }
+
+    private mutating func read(rancher documents: [YAMLValue]) {
+        guard !documents.isEmpty else { return }
+        self.addDefaults(of: "k3s and RKE2")
+        for component in Component.allCases {
+            let items = Rancher.list("\(component.rawValue)-arg", in: documents)
+            self.add(items.map { "--\($0.text.drop { $0 == "-" })" }, to: component)
+        }
+        let relevant =
+            /(apiserver|controller-manager)(?!-arg)|^(audit-|control-plane-|pod-security-|profile$|secrets-encryption)/
+        for document in documents {
+            self.paths.insert(document.position.file)
+            self.others.formUnion(document.keyNames.filter { $0.contains(relevant) })
+            if document["datastore-endpoint"] != nil { self.hasExternalEtcd = true }
+        }
+    }
+
+    private mutating func addDefaults(of distribution: String) {
+        self.add([Self.noAnonymousAccess], to: .apiserver)
+        self.notes.append(
+            "Of the default flags of \(distribution), the copy's control plane has only anonymous-auth."
+        )
+    }
+
+    /// Reads the sections `apiServer` and `controllerManager`, from which kubeadm and Talos make static pods.
+    private mutating func readSections(of parent: YAMLValue) {
+        self.paths.insert(parent.position.file)
+        self.apiserverGraceSeconds = Self.podGraceSeconds
+        for (key, component) in [
+            ("apiServer", Component.apiserver), ("controllerManager", .controllerManager),
+        ] {
+            self.add(parent[key]?["extraArgs"]?.extraArguments ?? [], to: component)
+            let rest = parent[key]?.keyNames.subtracting(["certSANs", "extraArgs", "image"])
+            self.drop(rest ?? [], of: component)
+        }
+    }
+
+    private mutating func readPods(of component: Component, among documents: [YAMLValue]) {
+        var all: [[String: String]] = []
+        for spec in documents.compactMap(KubernetesObjects.podSpec) {
+            let containers = spec["containers"]?.items ?? []
+            guard
+                let container = containers.first(where: { $0["name"]?.text == component.rawValue })
+            else { continue }
+            let words = ["command", "args"].flatMap { container[$0]?.items ?? [] }.map(\.text)
+            // A shell hides the flags, which then stay unknown.
+            guard !words.contains(where: { Launch.shells.contains($0.fileName) }) else { continue }
+            all.append(Self.flags(in: words))
+            self.paths.insert(spec.position.file)
+            let keys = [
+                "env", "envFrom", "lifecycle", "livenessProbe", "resources", "startupProbe",
+            ]
+            self.drop(container.keyNames.intersection(keys), of: component)
+            guard component == .apiserver, all.count == 1 else { continue }
+            self.readRelease(in: container["image"])
+            let seconds = spec["terminationGracePeriodSeconds"]?.integer ?? Self.podGraceSeconds
+            self.apiserverGraceSeconds = min(max(seconds, 0), 86_400)
+        }
+        guard let first = all.first else { return }
+        self.flags[component] = first
+        let differing = Set(all.flatMap(\.keys)).subtracting(Component.replacedFlags).filter {
+            name in
+            all.contains { $0[name] != first[name] }
+        }
+        guard !differing.isEmpty else { return }
+        self.notes.append(
+            "The pods of \(component.rawValue) differ in \(differing.sorted().joined(separator: ", ")); the copy follows the first."
+        )
+    }
+
+    /// Takes the release from a version or from an image's tag.
+    private mutating func readRelease(in value: YAMLValue?) {
+        guard let match = value?.text.firstMatch(of: /(?:^|:)v?(1\.\d+\.\d+)[^\/]*$/) else {
+            return
+        }
+        self.release = String(match.1)
+    }
+
+    private mutating func add(_ arguments: [String], to component: Component) {
+        self.flags[component, default: [:]].merge(Self.flags(in: arguments)) { $1 }
+    }
+
+    private mutating func drop(_ keys: Set<String>, of component: Component) {
+        self.others.formUnion(keys.map { "\(component.rawValue).\($0)" })
+    }
+
+    /// Reads `--name=value`, `--name value` and `--switch`; Kubernetes takes an underscore for a dash.
+    private static func flags(in words: [String]) -> [String: String] {
+        var flags: [String: String] = [:]
+        for (word, next) in zip(words, words.dropFirst() + ["--"]) {
+            guard let flag = word.wholeMatch(of: /(?s)--([a-z][\w-]*)(?:=(.*))?/) else { continue }
+            let separate = next.hasPrefix("-") ? "true" : next
+            flags[String(flag.1).replacing("_", with: "-")] = flag.2.map(String.init) ?? separate
+        }
+        return flags
+    }
+}
