@@ -148,6 +148,7 @@ let package = Package(
         // Vocabulary and deterministic cores.
         core("Shared/Basics"),
         core("Shared/EtcdAPI", ["Basics"]),
+        core("Client/BackupRules"),
         core("Store/Core/StoreBasics", ["Basics", "CChecksum"]),
         core("Store/Core/PlantedBugs"),
         core("Store/Core/Access", ["Basics", "EtcdAPI", "PlantedBugs"]),
@@ -226,8 +227,9 @@ let package = Package(
         edge(
             "Client/EtcdCtl",
             [
-                "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "GRPCTransport", "HTTP",
-                "PeerTransport", "Platform", "ReplicaCore", "StoreBasics", "StorePlatform", "TLS",
+                "BackupRules", "Basics", "DataDirectories", "EtcdAPI", "EtcdClient",
+                "GRPCTransport", "HTTP", "PeerTransport", "Platform", "ReplicaCore", "StoreBasics",
+                "StorePlatform", "TLS",
             ] + nio
         ),
         edge("Shared/YAMLChecks", ["CYAMLEvents"]),
@@ -608,7 +610,7 @@ let package = Package(
                 "Simulator", "Storage", "Verdicts", "Workloads",
             ]
         ),
-        tests("Client/TernctlTests", ["Platform"]),
+        tests("Client/TernctlTests", ["BackupRules", "Basics", "Platform"], exclude: ["Samples"]),
         tests("Lab/Runner/ternTests", ["LabPlatform", "Platform"], exclude: ["Seeds"]),
     ]
 )

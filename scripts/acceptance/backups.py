@@ -218,7 +218,7 @@ def damage(trial: Trial) -> None:
     run("systemctl", "start", SERVICE)
     require(intact.exists(), "a damaged backup does not displace an intact one")
     require(trial.restored_marker() == trial.marker, "the next backup restores")
-    damaged.unlink()
+    damaged.with_suffix(".db.damaged").unlink()
 
 
 def two_at_once(trial: Trial) -> None:

@@ -2,25 +2,8 @@ import TestSupport
 import Testing
 
 @Suite struct `ternctl snapshot rotate` {
-    /// `wipe` starts an empty member, always with the same cluster ID unless it gets other flags.
-    private static let functions = #"""
-        $ stop() { [ -z "$member" ] || { kill -KILL $member; wait $member; } 2> /dev/null; }; trap stop EXIT
-        $ wipe() { stop; rm -rf data; ternd --data-dir data --bcrypt-cost 4 "$@" > log 2>&1 & member=$!; }
-        $ rotate() { ternctl snapshot rotate b --keep 2 "$@" 2>&1 > /dev/null | sed -E 's/, so .*//; s/backup-0*([0-9]+)-\w+.db/\1/; s/ from \w{9,} to .*//'; return ${PIPESTATUS[0]}; }
-        $ kept() { ls b | sed -nE 's/^backup-0*([0-9]+)-.*/\1/p' | xargs; }
-        $ put() { for key; do ternctl put $key v > /dev/null; done; }
-        $ export ETCDCTL_COMMAND_TIMEOUT=120s; wipe; put a b; rotate; rotate
-        """#
-
-    private func expect(
-        _ transcript: String,
-        at place: SourceLocation = #_sourceLocation
-    ) async throws {
-        try await Session(isCutOff: true).expect(Self.functions + "\n" + transcript, at: place)
-    }
-
     @Test func `deletes only its own oldest files, whatever their times`() async throws {
-        try await self.expect(
+        try await Session.expectAfterBackups(
             #"""
             $ old=$(readlink b/latest.db); new=backup-000000002-29990101T000000Z.db
             $ mv b/$old b/$new; sed -i s/$old/$new/ b/series.json; touch -d 2200-01-01 b/$new
@@ -28,14 +11,20 @@ import Testing
             3 4
             700
             600
-            $ mv b/backup-*03-* b/renamed.db; echo mine > b/latest.db
+            $ mv b/backup-*03-* b/renamed.db; put c; ternctl snapshot save b/latest.db > /dev/null
             $ cp b/renamed.db b/backup-000000001-20200101T000000Z.db; touch b/{notes,incoming.8000000000000000}.part
             $ rotate; rotate; rotate; kept; ls b | grep -v ^backup | xargs
+            Warning: b/4 was replaced, and no longer counts as a backup
+            Warning: no earlier backup is left under its name
             1 4 6 7
             latest.db notes.part renamed.db series.json series.lock
             $ printf damage | dd of=b/latest.db bs=1 seek=9000 conv=notrunc status=none; rotate; kept
             Warning: b/7 cannot be verified, and no longer counts as a backup
-            1 4 6 7 8
+            1 4 6 8
+            $ truncate -s 5000 b/latest.db; rotate; kept; ls b | grep -c 'damaged$'
+            Warning: b/8 cannot be verified, and no longer counts as a backup
+            1 4 6 9
+            2
             $ sed -i 's/backup-[^"]*/renamed.db/' b/series.json; rotate
             Error: b/series.json is not a record of backups; move it away to start a new series
             [1]
@@ -48,7 +37,7 @@ import Testing
 
     @Test func `refuses another cluster and a wiped one, until the record is deleted`() async throws
     {
-        try await self.expect(
+        try await Session.expectAfterBackups(
             #"""
             $ wipe --initial-cluster-token other; put a b; rotate
             Error: the cluster ID changed
@@ -56,7 +45,7 @@ import Testing
             $ wipe; rotate
             Error: the cluster's revision fell from 3 to 1
             [1]
-            $ put a b c; rotate --metrics-file metrics; test ! -e metrics && kept
+            $ put a a a; ternctl compaction 4 --physical > /dev/null; rotate --metrics-file metrics; test ! -e metrics && kept
             Error: the cluster's revision fell from 3 to 1
             1 2
             $ rm b/series.json; rotate; rotate; rotate; kept
@@ -67,7 +56,7 @@ import Testing
 
     @Test(arguments: ["put a c d", "put b a b a; ternctl compaction 5 --physical > /dev/null"])
     func `refuses a wiped cluster that has passed the old revision`(writes: String) async throws {
-        try await self.expect(
+        try await Session.expectAfterBackups(
             #"""
             $ wipe; \#(writes); rotate; kept
             Error: the cluster's history differs from that in 2
@@ -76,16 +65,43 @@ import Testing
         )
     }
 
-    @Test func `goes on after compactions, and keeps a backup whose keys have all gone`()
-        async throws
+    @Test func `saves nothing without symbolic links, and makes room on a full disk`() async throws
     {
-        try await self.expect(
+        try await Session.expectAfterBackups(
             #"""
-            $ put a c; { ternctl del b; ternctl compaction 6 --physical; } > /dev/null; rotate; rotate; kept
-            3 4
-            $ { ternctl del --prefix ''; ternctl compaction 7 --physical; } > /dev/null; rotate; rotate; rotate; kept
-            Warning: no key of b/4 is left
-            4 6 7
+            $ strace -fo /dev/null --inject=/^symlink:error=EOPNOTSUPP ternctl snapshot rotate b --keep 2 2>&1 | cut -d';' -f1; ls b | wc -l
+            Error: cannot make a symbolic link in b: Operation not supported
+            5
+            $ export -f rotate kept; mv b old; mkdir b
+            $ unshare -m bash -c 'mount -t tmpfs -o size=1m tmpfs b; cp -a old/* b; head -c 1M /dev/zero > b/filler 2> /dev/null; truncate -s -8K b/filler; rotate | grep -o "set --keep below"; kept; rotate --keep 1; kept'
+            set --keep below
+            1 2
+            3
+            """#
+        )
+    }
+
+    @Test func `survives an operator's mistakes`() async throws {
+        try await Session.expectAfterBackups(
+            #"""
+            $ ternctl snapshot rotate b --keep 2 --metrics-file m > /dev/full 2> /dev/null; echo $?; test -s m && kept
+            6
+            2 3
+            $ rotate --metrics-file ./b/latest.db
+            Error: --metrics-file ./b/latest.db would overwrite a file of the backups; choose another name
+            [128]
+            $ gzip b/backup-*; rotate; kept
+            Warning: no earlier backup is left under its name
+            4
+            $ rotate --max-age 3d
+            Error: invalid argument "3d" for "--max-age" flag: expected a duration in hours or smaller units, such as 72h
+            [1]
+            $ for name in y// n/.; do ternctl snapshot rotate $name --keep 1 > /dev/null; done; stat -c %a y n | xargs
+            700 700
+            $ rotate --user root < /dev/null | tail -1
+            Warning: no password was given for user root; pass it on standard input or with --password
+            $ wipe --quota-backend-bytes 1; put a 2> /dev/null; rm b/series.json; until_ 'ternctl alarm list | grep -q NOSPACE'; rotate
+            Warning: the cluster has a NOSPACE alarm, which a restore of this backup keeps unless you add --disarm-alarms
             """#
         )
     }
@@ -93,7 +109,7 @@ import Testing
     @Test func `logs in with a password file, skips a dead member, and writes metrics`()
         async throws
     {
-        try await self.expect(
+        try await Session.expectAfterBackups(
             #"""
             $ { ternctl user add root:secret; ternctl auth enable; } > /dev/null; echo secret > password
             $ rotate > /dev/null

@@ -18,6 +18,8 @@ struct Command: Sendable {
     var commands: [Command] = []
     /// Whether it asks no member, and so needs no endpoints; a group decides for its commands.
     var isOffline = false
+    /// Whether it saves a backup, which must not be of a lab cluster by accident.
+    var savesBackup = false
     /// Nil for a group.
     var run: Action?
 

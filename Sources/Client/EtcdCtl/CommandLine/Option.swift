@@ -44,10 +44,16 @@ struct Option: Sendable {
         switch self.kind {
         case .boolean: GoValue.boolean(value) == nil ? "true or false" : nil
         case .integer: GoValue.integer(value, as: Int64.self) == nil ? "a whole number" : nil
-        case .duration:
-            GoValue.nanoseconds(value) == nil ? "a duration with a unit, such as 5s" : nil
+        case .duration: GoValue.nanoseconds(value) == nil ? Self.duration(insteadOf: value) : nil
         case .text, .list: nil
         }
+    }
+
+    private static func duration(insteadOf value: String) -> String {
+        guard value.hasSuffix("d"), let days = UInt16(value.dropLast()) else {
+            return "a duration with a unit, such as 5s"
+        }
+        return "a duration in hours or smaller units, such as \(24 * Int(days))h"
     }
 
     static let version = Option("version", .boolean, "Print the version.", others: ["v"])

@@ -181,6 +181,15 @@ struct Connection: Sendable {
         guard password.isEmpty else { return EtcdCredentials(name: user, password: password) }
         if let joined = EtcdCredentials(joined: user) { return joined }
         let typed = try Console.readPassword(identity.prompt, isRequired: false)
+        // Unless a certificate names the user, a member with users will only say "user name is empty".
+        if typed.isEmpty, invocation.program == .ternctl, !invocation.isGiven(identity.cert) {
+            Console.note(
+                """
+                Warning: no password was given for user \(user); pass it on standard input or \
+                with --\(identity.password.name)
+                """
+            )
+        }
         return EtcdCredentials(name: user, password: typed)
     }
 

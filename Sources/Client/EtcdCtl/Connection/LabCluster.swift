@@ -42,8 +42,19 @@ enum LabCluster {
                     + "its endpoints; add it to PATH, or set --endpoints"
             )
         }
+        let savesBackup = invocation.command.savesBackup
+        if savesBackup, members.isEmpty, !Terminal.isErrorOutput, self.hasOtherStore(than: names[0])
+        {
+            let standard = Option.endpoints.standard
+            throw Failure(
+                """
+                both lab cluster \(names[0]) and a store at \(standard) are running; select one \
+                with --endpoints \(standard), or with tern exec --cluster \(names[0]) -- ternctl …
+                """
+            )
+        }
         // The name of a member could also be that of a host.
-        if Terminal.isErrorOutput || !members.isEmpty {
+        if Terminal.isErrorOutput || !members.isEmpty || savesBackup {
             Console.note("ternctl: using lab cluster \(names[0])")
         }
         let selection = members.isEmpty ? [] : ["--member", members.joined(separator: ",")]
@@ -82,6 +93,20 @@ enum LabCluster {
         self.record(of: name).contains("\n  \"isInstalled\" : true")
     }
 
+    /// Whether something other than the lab cluster listens at the default endpoint.
+    private static func hasOtherStore(than cluster: String) -> Bool {
+        guard !self.record(of: cluster).contains("//\(Option.endpoints.standard)\"") else {
+            return false
+        }
+        let socket = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+        defer { Files.close(socket) }
+        var address = sockaddr_in()
+        address.sin_family = sa_family_t(AF_INET)
+        address.sin_addr.s_addr = INADDR_LOOPBACK.bigEndian
+        address.sin_port = UInt16(2379).bigEndian
+        return self.connects(socket, to: address)
+    }
+
     /// Whether its supervisor listens: one that was killed leaves its socket behind.
     private static func isUp(_ name: String) -> Bool {
         // Through a descriptor, since a socket's path has about a hundred bytes at most.
@@ -95,7 +120,11 @@ enum LabCluster {
         withUnsafeMutableBytes(of: &address.sun_path) {
             $0.copyBytes(from: "/proc/self/fd/\(directory)/\(LabState.controlName)".utf8)
         }
-        return withUnsafeBytes(of: address) {
+        return self.connects(socket, to: address)
+    }
+
+    private static func connects(_ socket: Int32, to address: some BitwiseCopyable) -> Bool {
+        withUnsafeBytes(of: address) {
             connect(socket, $0.bindMemory(to: sockaddr.self).baseAddress, socklen_t($0.count)) == 0
         }
     }

@@ -12,15 +12,10 @@ struct PendingFile: ~Copyable {
 
     /// Only its owner may read it.
     init(_ path: String) throws(PlatformError) {
-        let directory = Files.parent(of: path)
-        var name = String(path.split(separator: "/").last ?? "")
-        // The suffix has to fit into a name of 255 bytes.
-        while name.utf8.count > 200 { name.removeLast() }
-        for other in (try? Files.list(directory)) ?? [] where Self.isTemporary(other, of: name) {
-            Self.removeIfUnlocked("\(directory)/\(other)")
-        }
+        Self.removeLeftovers(of: path)
         self.path = path
-        (self.temporary, self.descriptor) = try Self.create("\(directory)/\(name)", for: path)
+        let stem = "\(Files.parent(of: path))/\(Self.shortName(of: path))"
+        (self.temporary, self.descriptor) = try Self.create(stem, for: path)
     }
 
     deinit {
@@ -44,6 +39,21 @@ struct PendingFile: ~Copyable {
             throw PlatformError("keeping", path)
         }
         try Files.syncDirectory(Files.parent(of: self.path))
+    }
+
+    /// Removes the temporary files of killed writers of a path.
+    static func removeLeftovers(of path: String) {
+        let (directory, name) = (Files.parent(of: path), Self.shortName(of: path))
+        for other in (try? Files.list(directory)) ?? [] where Self.isTemporary(other, of: name) {
+            Self.removeIfUnlocked("\(directory)/\(other)")
+        }
+    }
+
+    /// The suffix has to fit into a name of 255 bytes.
+    private static func shortName(of path: String) -> String {
+        var name = String(path.split(separator: "/").last ?? "")
+        while name.utf8.count > 200 { name.removeLast() }
+        return name
     }
 
     private static func create(

@@ -24,8 +24,7 @@ extension Backup {
             let cluster = try ClusterModel(rows: rows)
             self.bytes = rows.bytes
             self.bytesInUse = min(rows.bytes, try rows.defragmentedBytes())
-            self.alarms = Set(cluster.alarms.map { $0.type == .noSpace ? "NOSPACE" : "CORRUPT" })
-                .sorted()
+            self.alarms = cluster.alarmNames
             self.members = cluster.members.count
             var store = rows
             self.revision = RevisionBump.latest(in: &store)
@@ -41,5 +40,14 @@ extension Backup {
     package func inspect() throws -> Inspection {
         if self.hasHash { try self.checkHash() }
         return try Inspection(self.rows)
+    }
+
+    /// The names of the raised alarms, without reading the keys.
+    package func alarms() throws -> [String] { try ClusterModel(rows: self.rows).alarmNames }
+}
+
+extension ClusterModel {
+    fileprivate var alarmNames: [String] {
+        Set(self.alarms.map { $0.type == .noSpace ? "NOSPACE" : "CORRUPT" }).sorted()
     }
 }

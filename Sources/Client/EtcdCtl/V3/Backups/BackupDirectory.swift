@@ -1,4 +1,6 @@
+import BackupRules
 import Basics
+import DataDirectories
 import Glibc
 import Platform
 import StoreBasics
@@ -6,6 +8,7 @@ import StoreBasics
 /// The directory of `snapshot rotate`, which is locked while this value exists.
 ///
 ///     backup-NUMBER-TIME.db   a verified snapshot
+///     backup-….db.damaged     one that failed a later verification
 ///     latest.db               a symbolic link to the newest one
 ///     series.json             the record of the series
 ///     series.lock             locked during a backup
@@ -16,7 +19,8 @@ final class BackupDirectory: Sendable {
 
     /// Creates the directory if it is missing, and waits for a backup that is in progress.
     init(locking root: String) async throws {
-        let root = root.count > 1 && root.hasSuffix("/") ? String(root.dropLast()) : root
+        var root = root
+        while root.count > 1, root.hasSuffix("/") || root.hasSuffix("/.") { root.removeLast() }
         try Files.makeDirectories(Files.parent(of: root))
         guard mkdir(root, 0o700) == 0 || errno == EEXIST else {
             throw PlatformError("making the directory", root)
@@ -35,24 +39,25 @@ final class BackupDirectory: Sendable {
             try await Task.sleep(for: .milliseconds(50))
         }
         try self.checkLink()
+        for path in [self.incomingPath, self.seriesPath] { PendingFile.removeLeftovers(of: path) }
     }
 
     deinit { close(self.lock) }
 
     func path(of name: String) -> String { "\(self.root)/\(name)" }
     var seriesPath: String { self.path(of: "series.json") }
+    var incomingPath: String { self.path(of: "incoming") }
     private var linkPath: String { self.path(of: "latest.db") }
 
-    /// The series without the files that were deleted, renamed or replaced; nil before the first backup.
+    /// Nil before the first backup.
     func readSeries() throws -> BackupSeries? {
         guard Files.exists(self.seriesPath) else { return nil }
         let bytes = try Files.read(self.seriesPath, bytesMax: Files.recordBytesMax)
-        guard var series = JSONText(reading: bytes).flatMap(BackupSeries.init) else {
+        guard let series = JSONText(reading: bytes).flatMap(BackupSeries.init) else {
             throw Failure(
                 "\(self.seriesPath) is not a record of backups; move it away to start a new series"
             )
         }
-        series.entries.removeAll { Self.checksum(of: self.path(of: $0.name)) != $0.checksum }
         return series
     }
 
@@ -62,33 +67,76 @@ final class BackupDirectory: Sendable {
         try file.commit()
     }
 
-    /// A name that sorts after all earlier ones, even if the clock has stepped back.
-    func newName(at seconds: Int) throws -> String {
-        let highest = try Files.list(self.root).compactMap(Self.number(in:)).max() ?? 0
-        guard highest < 999_999_999 else {
+    /// A name that sorts after all earlier ones, even if the clock has stepped back or they were moved.
+    func newName(at seconds: Int) throws -> BackupName {
+        let names = try Files.list(self.root) + [self.latest ?? ""]
+        let highest = names.compactMap { BackupName(startOf: $0)?.number }.max() ?? 0
+        guard let name = BackupName(number: highest + 1, at: seconds) else {
             throw Failure("\(self.root) has a backup with the highest possible number; rename it")
         }
-        var time = time_t(seconds)
-        var parts = tm()
-        gmtime_r(&time, &parts)
-        var stamp = [CChar](repeating: 0, count: 32)
-        let length = strftime(&stamp, stamp.count, "%Y%m%dT%H%M%SZ", &parts)
-        let number = String(1_000_000_001 + highest).dropFirst()
-        return "backup-\(number)-\(stamp.prefix(length).map(UInt8.init(bitPattern:)).text).db"
+        return name
     }
 
+    /// Whether the entry's file is still the one that was saved, judging by its last bytes.
+    func has(_ entry: BackupSeries.Entry) -> Bool {
+        Self.checksum(of: self.path(of: entry.name)) == entry.checksum
+    }
+
+    /// Warns of a file that no longer counts as a backup, and renames it if it is damaged.
+    func setAside(_ name: String) {
+        let path = self.path(of: name)
+        guard Files.exists(path) else { return }
+        if let backup = try? Backup(path), backup.hasHash, (try? backup.status()) != nil {
+            return Console.note("Warning: \(path) was replaced, and no longer counts as a backup")
+        }
+        var warning = "Warning: \(path) cannot be verified, and no longer counts as a backup"
+        let isReadable = Files.isFile(path) && !Files.isLink(path) && access(path, R_OK) == 0
+        if isReadable, !Files.exists("\(path).damaged"), rename(path, "\(path).damaged") == 0 {
+            warning += ", so its name now ends in .damaged"
+        }
+        Console.note(warning)
+    }
+
+    /// Whether writing to a path would replace a backup or one of the other files here.
+    func owns(_ path: String) -> Bool {
+        let name = String(path.split(separator: "/").last ?? "")
+        let isReserved = ["latest.db", "series.json", "series.lock"].contains(name)
+        var (own, other) = (stat(), stat())
+        guard isReserved || BackupName(name) != nil, stat(self.root, &own) == 0,
+            stat(Files.parent(of: path), &other) == 0
+        else { return false }
+        return own.st_dev == other.st_dev && own.st_ino == other.st_ino
+    }
+
+    var latest: String? { try? Files.destination(ofLink: self.linkPath) }
+
     func markLatest(_ name: String) throws {
-        let fresh = self.path(of: "incoming.link")
-        if Files.isLink(fresh) { try Files.remove(fresh) }
-        try Files.makeLink(fresh, to: name)
-        guard rename(fresh, self.linkPath) == 0 else {
+        guard rename(try self.makeFreshLink(to: name), self.linkPath) == 0 else {
             throw PlatformError("replacing", self.linkPath)
         }
         try Files.syncDirectory(self.root)
     }
 
-    static func number(in name: String) -> Int? {
-        name.wholeMatch(of: /backup-([0-9]{9})-[0-9]+T[0-9]{6}Z\.db/).flatMap { Int($0.1) }
+    /// Without links every run would fail after it has saved its file, and before the deletions.
+    func checkLinkSupport() throws {
+        do {
+            try Files.remove(self.makeFreshLink(to: "latest.db"))
+        } catch {
+            if error.isDiskFull { throw error }
+            throw Failure(
+                """
+                cannot make a symbolic link in \(self.root): \(error.reason); use a directory on \
+                another file system, and copy the backups from there
+                """
+            )
+        }
+    }
+
+    private func makeFreshLink(to name: String) throws(PlatformError) -> String {
+        let path = self.path(of: "incoming.link")
+        if Files.isLink(path) { try Files.remove(path) }
+        try Files.makeLink(path, to: name)
+        return path
     }
 
     /// The last bytes of a regular file in hexadecimal; nil if they cannot be read.
@@ -117,8 +165,7 @@ final class BackupDirectory: Sendable {
 
     private func checkLink() throws {
         guard Files.exists(self.linkPath) || Files.isLink(self.linkPath) else { return }
-        let target = try? Files.destination(ofLink: self.linkPath)
-        guard target.flatMap(Self.number(in:)) == nil else { return }
+        guard BackupName(self.latest ?? "") == nil else { return }
         throw Failure("\(self.linkPath) is not a link to a backup of this command; rename it")
     }
 }

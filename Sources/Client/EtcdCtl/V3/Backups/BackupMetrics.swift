@@ -1,13 +1,15 @@
 import Glibc
 import Platform
 
-/// The age of the newest backup, for the textfile collector of Prometheus' node exporter.
+/// The state of the backups, for the textfile collector of Prometheus' node exporter.
 struct BackupMetrics {
     /// The Prometheus job that scrapes the cluster.
     let job: String
     /// Seconds since the epoch.
     let time: Int
     let ageMax: Duration
+    /// The number of backups that are kept because of a loss of keys.
+    let protectedCount: Int
 
     func write(to path: String) throws {
         guard let target = try OutputFile.replaceablePath(path) else {
@@ -30,6 +32,9 @@ struct BackupMetrics {
             # HELP tern_backup_max_age_seconds The age at which that backup is too old.
             # TYPE tern_backup_max_age_seconds gauge
             tern_backup_max_age_seconds{cluster_job="\(job)"} \(self.ageMax.components.seconds)
+            # HELP tern_backup_key_loss Backups that are kept because the store lost most of their keys.
+            # TYPE tern_backup_key_loss gauge
+            tern_backup_key_loss{cluster_job="\(job)"} \(self.protectedCount)
 
             """
     }

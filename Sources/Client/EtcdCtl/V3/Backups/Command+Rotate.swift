@@ -1,3 +1,4 @@
+import BackupRules
 import Platform
 
 extension Command {
@@ -6,41 +7,87 @@ extension Command {
         operands: "DIR",
         summary: "Save and verify a snapshot, then delete the oldest ones",
         details: """
-            The snapshot comes from a member that is up to date, and DIR/latest.db links to \
-            it. Only files that this command wrote are deleted. If the cluster was wiped, \
-            restored or replaced, the command fails until you delete DIR/series.json. The \
-            download has no timeout unless --command-timeout is set.
+            The snapshot comes from the cluster that most endpoints belong to, and \
+            DIR/latest.db links to it. Only files that this command wrote are deleted. When \
+            the store loses most of its keys, the last backup with them is kept. If the \
+            cluster was wiped, restored or replaced, the command fails until you delete \
+            DIR/series.json. If --command-timeout is set, it limits the download from each \
+            member.
             """,
         example: "snapshot rotate /var/backups/etcd --keep 24",
-        options: [.keep, .passwordFile, .metricsFile, .metricsJob, .ageMax]
+        options: [
+            .keep, .keepDaily, .churnPrefix, .passwordFile, .metricsFile, .metricsJob, .ageMax,
+        ],
+        savesBackup: true
     ) { invocation in
         let path = try invocation.one("snapshot rotate expects one argument <directory>")
-        let keep = Int(invocation.integer(.keep))
-        guard (1...10_000).contains(keep) else {
-            throw Failure.usage("snapshot rotate needs --keep with a number from 1 to 10000")
-        }
+        let retention = try invocation.retention()
         guard invocation.duration(.ageMax) >= .seconds(1) else {
             throw Failure.usage("--max-age must be at least 1s")
         }
         let connection = try Connection(invocation.withPasswordFromFile())
         try await Interruption.cancelling {
-            let directory = try await BackupDirectory(locking: path)
-            defer { withExtendedLifetime(directory) {} }
-            let rotation = BackupRotation(connection: connection, directory: directory, keep: keep)
-            try await within(SnapshotDownload.limit(of: invocation)) { try await rotation.run() }
-            guard invocation.isGiven(.metricsFile) else { return }
-            let metrics = BackupMetrics(
-                job: invocation.text(.metricsJob),
-                time: rotation.time,
-                ageMax: invocation.duration(.ageMax)
+            let run = BackupRun(
+                directory: try await BackupDirectory(locking: path),
+                connection: connection,
+                timeout: SnapshotDownload.limit(of: invocation),
+                churnPrefixes: invocation.list(.churnPrefix)
             )
-            try metrics.write(to: invocation.text(.metricsFile))
+            try await invocation.rotate(in: run, keeping: retention)
         }
         await SnapshotDownload.warnOfV2Keys(invocation, connection)
     }
 }
 
 extension Invocation {
+    fileprivate func rotate(
+        in run: BackupRun,
+        keeping retention: BackupSeries.Retention
+    ) async throws {
+        let metricsPath = try self.metricsPath(outside: run.directory)
+        var series: BackupSeries?
+        // The report comes last, because a failure to print ends the program.
+        defer {
+            run.discardDownload()
+            run.report(series)
+        }
+        do {
+            series = try await BackupRotation.run(in: run, keeping: retention)
+        } catch {
+            throw run.failure(for: error)
+        }
+        guard let metricsPath, let protected = series?.protectedEntries else { return }
+        let metrics = BackupMetrics(
+            job: self.text(.metricsJob),
+            time: run.time,
+            ageMax: self.duration(.ageMax),
+            protectedCount: protected.count
+        )
+        try metrics.write(to: metricsPath)
+    }
+
+    fileprivate func retention() throws -> BackupSeries.Retention {
+        let (newest, daily) = (Int(self.integer(.keep)), Int(self.integer(.keepDaily)))
+        guard (1...10_000).contains(newest) else {
+            throw Failure.usage("snapshot rotate needs --keep with a number from 1 to 10000")
+        }
+        guard (0...10_000).contains(daily) else {
+            throw Failure.usage("--keep-daily must be a number from 0 to 10000")
+        }
+        return BackupSeries.Retention(newest: newest, daily: daily)
+    }
+
+    private func metricsPath(outside directory: BackupDirectory) throws -> String? {
+        guard self.isGiven(.metricsFile) else { return nil }
+        let path = self.text(.metricsFile)
+        guard !directory.owns((try? OutputFile.replaceablePath(path)) ?? path) else {
+            throw Failure.usage(
+                "--metrics-file \(path) would overwrite a file of the backups; choose another name"
+            )
+        }
+        return path
+    }
+
     fileprivate func withPasswordFromFile() throws -> Invocation {
         guard self.isGiven(.passwordFile) else { return self }
         let path = self.text(.passwordFile)
@@ -57,6 +104,18 @@ extension Invocation {
 
 extension Option {
     fileprivate static let keep = Option("keep", .integer, "Number of backups to keep; required.")
+    fileprivate static let keepDaily = Option(
+        "keep-daily",
+        .integer,
+        "Also keep the last backup of this many days.",
+        standard: "0"
+    )
+    fileprivate static let churnPrefix = Option(
+        "churn-prefix",
+        .list("PREFIXES"),
+        "Prefixes of short-lived keys, whose deletion is no loss.",
+        standard: "/registry/events/"
+    )
     fileprivate static let passwordFile = Option(
         "password-file",
         .text("FILE"),

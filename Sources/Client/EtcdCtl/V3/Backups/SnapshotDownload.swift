@@ -7,14 +7,15 @@ import StorePlatform
 enum SnapshotDownload {
     static let hashBytes = 32
 
-    static func limit(of invocation: Invocation) -> Duration {
-        invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : .year
+    static func limit(of invocation: Invocation) -> Duration? {
+        invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : nil
     }
 
     /// Returns the version of the stored form, which members tell from 3.6 on.
     static func run(
         from client: EtcdClient,
-        into file: borrowing PendingFile
+        into file: borrowing PendingFile,
+        onBytes: (Int) -> Void = { _ in }
     ) async throws -> String {
         let progress = ProgressLine("fetching the snapshot")
         defer { progress.end() }
@@ -26,6 +27,7 @@ enum SnapshotDownload {
         while let piece = try await pieces.next() {
             try file.write(piece.blob)
             size += piece.blob.count
+            onBytes(piece.blob.count)
             progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
             if version.isEmpty { version = piece.version }
             tail += piece.blob

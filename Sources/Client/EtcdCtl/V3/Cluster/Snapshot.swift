@@ -23,7 +23,8 @@ private enum SnapshotSaving {
             The file is renamed into place after it is complete, verified and synced. There \
             is no timeout unless --command-timeout is set.
             """,
-        example: "snapshot save backup.db"
+        example: "snapshot save backup.db",
+        savesBackup: true
     ) { invocation in
         let path = try invocation.one("snapshot save expects one argument <filename>")
         let connection = try Connection(invocation)
@@ -36,7 +37,7 @@ private enum SnapshotSaving {
                 .interrupted
             )
         }
-        let limit = SnapshotDownload.limit(of: invocation)
+        let limit = SnapshotDownload.limit(of: invocation) ?? .year
         let version = try await Failure.with(.interrupted) {
             try await Interruption.cancelling {
                 try await within(limit, status: .interrupted) {
