@@ -111,6 +111,8 @@ def queries(prometheus):
     panels = json.loads(DASHBOARD.read_text())["panels"]
     found = {target["expr"] for panel in panels for target in panel["targets"]}
     for rule in prometheus.rules():
+        if rule["type"] != "alerting":
+            continue
         for selector in re.findall(r"\w+\{[^}]*\}", rule["query"]):
             found.add(re.sub(r'job=~"[^"]*"', 'job="$job"', selector))
     return sorted(found)

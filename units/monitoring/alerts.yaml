@@ -3,9 +3,18 @@
 groups:
   - name: tern-members
     rules:
+      # Every job has the metric up, so its name is not enough: external-dns and etcd-operator are no clusters.
+      # A cluster has served a store's metrics. A job that has served none at all counts if "tern", "ternd"
+      # or "etcd" is a word of its name.
+      - record: instance:tern_member:up
+        expr: |
+          up{job=~".*(tern|etcd).*"} and on (job) (
+            count_over_time(etcd_server_has_leader{job=~".*(tern|etcd).*"}[1d])
+            or up{job=~"(.*[^a-zA-Z])?(ternd?|etcd)([^a-zA-Z].*)?"}
+              unless on (job) max_over_time(scrape_samples_scraped{job=~".*(tern|etcd).*"}[1d]) > 0)
       - alert: TernMemberDown
         expr: |
-          count by (job) (up{job=~".*(tern|etcd).*"} == 0)
+          count by (job) (instance:tern_member:up == 0)
           or count by (job) (
             sum by (job, To) (rate(etcd_network_peer_sent_failures_total{job=~".*(tern|etcd).*"}[2m])) > 0.01)
         for: 20m
@@ -14,7 +23,7 @@ groups:
           summary: "Prometheus or their peers cannot reach {{ $value }} of the members of {{ $labels.job }}."
       - alert: TernQuorumLost
         expr: |
-          avg by (job) (up{job=~".*(tern|etcd).*"}) <= 0.5
+          avg by (job) (instance:tern_member:up) <= 0.5
         for: 3m
         labels: {severity: critical}
         annotations:
@@ -49,6 +58,7 @@ groups:
             rate(grpc_server_handled_total{job=~".*(tern|etcd).*", grpc_code=~"DataLoss|DeadlineExceeded|FailedPrecondition|Internal|ResourceExhausted|Unavailable|Unknown"}[5m]))
           / sum by (job, instance, grpc_service, grpc_method) (
             rate(grpc_server_handled_total{job=~".*(tern|etcd).*"}[5m])) > 0.01
+          and on (job) instance:tern_member:up
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -59,6 +69,7 @@ groups:
             rate(grpc_server_handled_total{job=~".*(tern|etcd).*", grpc_code=~"DataLoss|DeadlineExceeded|FailedPrecondition|Internal|ResourceExhausted|Unavailable|Unknown"}[5m]))
           / sum by (job, instance, grpc_service, grpc_method) (
             rate(grpc_server_handled_total{job=~".*(tern|etcd).*"}[5m])) > 0.05
+          and on (job) instance:tern_member:up
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -68,6 +79,7 @@ groups:
         expr: |
           histogram_quantile(0.99,
             rate(grpc_server_handling_seconds_bucket{job=~".*(tern|etcd).*", grpc_type="unary", grpc_method!="Defragment"}[5m])) > 0.15
+          and on (job) instance:tern_member:up
         for: 10m
         labels: {severity: critical}
         annotations:
@@ -145,9 +157,15 @@ groups:
           summary: "The newest backup of {{ $labels.job }} is too old; look at the log of its backup service."
       - alert: TernBackupMissing
         expr: |
-          count by (job) (up{job=~".*(tern|etcd).*"})
+          count by (job) (instance:tern_member:up)
           unless on (job) label_replace(tern_backup_timestamp_seconds, "job", "$1", "cluster_job", "(.*)")
         for: 2h
         labels: {severity: warning}
         annotations:
           summary: "No backup of {{ $labels.job }} is known; none was made, or its metrics file is not collected."
+      - alert: TernBackupKeyLoss
+        expr: |
+          max by (job) (label_replace(tern_backup_key_loss, "job", "$1", "cluster_job", "(.*)")) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has lost most of its keys; the log of its backup service names the backup that has them."
