@@ -156,8 +156,10 @@ final class DatabasePages {
             if tree.root != Self.noPage { try self.walk(tree.root, height: tree.height, tree) }
             guard self.counts == tree.counts else { throw .damaged(page: self.newest) }
         }
-        // The last page gives the size that counts against the quota.
-        guard self.endPage <= self.filePages + UInt64(self.unwritten.count) else {
+        // The last page gives the size that counts against the quota. Every page up to it is one of the two
+        // roots, in a tree or free; the file's length proves nothing, since a commit can have extended it.
+        let found = self.taken.reduce(2 + self.unwritten.count) { $0 + $1.nonzeroBitCount }
+        guard self.endPage == found else {
             throw .damaged(page: self.newest)
         }
     }

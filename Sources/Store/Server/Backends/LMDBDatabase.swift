@@ -126,6 +126,10 @@ public final class LMDBDatabase: Sendable {
                 "batch \(batch.number) of content \(batch.generation) after batch"
                     + " \(current.committed) of content \(current.generation)"
             )
+            // LMDB would go on from a damaged count, and the size would raise NOSPACE in the whole cluster.
+            guard current.environment.room.used == self.sizeOnDisk else {
+                stopMember("the file is damaged (its page count changed between two commits)")
+            }
             try current.environment.commit(batch.rows, path: self.file.path)
             self.state.withLock { $0.committed = batch.number }
             self.measure(current.environment)

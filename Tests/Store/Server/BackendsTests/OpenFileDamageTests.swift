@@ -60,6 +60,31 @@ import Testing
         try await self.expectStop(bytes, count, bytes[count] - 2, use, [])
     }
 
+    @Test func `a damaged page count stops the member before it counts against the quota`()
+        async throws
+    {
+        let bytes = try self.file(lastRevision: 41)
+        let place = self.newestMetaPage(of: bytes) + 137
+        let key = RevisionKey.encode(Revision(17))
+        try await self.expectStop(bytes, place, bytes[place] ^ 128, .delete, key)
+    }
+
+    @Test func `a damaged page count is refused although the file has grown to match it`() throws {
+        var bytes = try self.file(lastRevision: 41)
+        bytes[self.newestMetaPage(of: bytes) + 137] += 1
+        bytes += [UInt8](repeating: 0, count: 256 * 4_096)
+        let directory = try TemporaryDirectory()
+        try Files.writeAtomically(bytes, to: "\(directory.path)/db")
+        let error = #expect(throws: LMDBError.self) {
+            try LMDBDatabase.open("\(directory.path)/db")
+        }
+        #expect(error?.kind == .damaged)
+    }
+
+    private func newestMetaPage(of file: [UInt8]) -> Int {
+        file[144] >= file[4_096 + 144] ? 0 : 4_096
+    }
+
     private func branch(of file: [UInt8]) throws -> Int {
         try #require(stride(from: 8_192, to: file.count, by: 4_096).first { file[$0 + 10] == 1 })
     }
