@@ -22,6 +22,7 @@ extension ReplicaCore {
             self.chooseSuccessor()
             self.handleStall()
             self.handleBackendStall()
+            self.compactAheadOfSnapshot()
             if !holdsWrites { self.proposeQueue() }
             self.askForReads()
             self.turnRaft()

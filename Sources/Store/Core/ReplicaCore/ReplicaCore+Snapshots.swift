@@ -21,16 +21,34 @@ extension ReplicaCore {
         )
         self.snapshots.index = self.appliedIndex
         self.snapshots.loggedBytes = 0
+        self.snapshots.loggedBytesAtCompaction = 0
         self.makeSnapshot(for: [])
     }
 
-    /// Begins a snapshot of the member as it is now, to be sent, or without targets to be saved.
-    private func makeSnapshot(for targets: [Message]) {
-        let metadata = SnapshotMetadata(
+    /// Compacts the log in memory when another snapshot is due and the last one still waits for the disk.
+    ///
+    /// Otherwise a slow backend would keep two backlogs of entries in memory, beside their rows. The WAL keeps
+    /// the entries for a restart, and a follower that needs them gets a new snapshot.
+    func compactAheadOfSnapshot() {
+        let bytes = self.snapshots.loggedBytes - self.snapshots.loggedBytesAtCompaction
+        guard self.snapshots.isSaving, bytes >= self.options.snapshotBytes,
+            !self.isInstallingSnapshot
+        else { return }
+        self.snapshots.loggedBytesAtCompaction = self.snapshots.loggedBytes
+        self.noteInLog(Snapshot(metadata: self.appliedMetadata))
+    }
+
+    private var appliedMetadata: SnapshotMetadata {
+        SnapshotMetadata(
             confState: self.raft.configuration.confState,
             index: self.appliedIndex,
             term: self.appliedTerm
         )
+    }
+
+    /// Begins a snapshot of the member as it is now, to be sent, or without targets to be saved.
+    private func makeSnapshot(for targets: [Message]) {
+        let metadata = self.appliedMetadata
         self.v2.conform(to: self.replayed ?? self.cluster)
         if let (generation, data) = self.snapshots.last, generation == self.v2.generation {
             return self.deliver(Snapshot(data: data, metadata: metadata), to: targets)

@@ -142,9 +142,20 @@ struct BatchRows: Sendable {
 
     private mutating func append(_ key: Span<UInt8>, _ value: Span<UInt8>) -> Row {
         let start = self.bytes.count
+        if start >= Self.ordinaryBytesMax { self.reserveBacklog() }
         self.bytes.append(copying: key)
         self.bytes.append(copying: value)
         return Row(start: start, keyCount: Int32(key.count), valueCount: Int32(value.count))
+    }
+
+    /// Only a batch that waits for a stalled commit or a defragmentation grows beyond this.
+    private static let ordinaryBytesMax = 32 << 20
+    /// Somewhat more than a member accepts meanwhile.
+    private static let backlogBytes = 320 << 20
+
+    /// An array that grows is in memory twice, whereas unused capacity takes only address space.
+    private mutating func reserveBacklog() {
+        if AddressSpace.limit == nil { self.bytes.reserveCapacity(Self.backlogBytes) }
     }
 
     private mutating func overwrite(_ range: Range<Int>, _ value: Span<UInt8>) {

@@ -131,6 +131,23 @@ import Testing
         #expect(try simulation.waitForAgreement())
     }
 
+    @Test func `a follower whose backend hangs keeps no applied entries for it`() throws {
+        let simulation = try Simulation(3, seed: 1, .init(logBytes: 4_000))
+        let leader = try simulation.waitForQuiet()
+        let hung = leader % 3 + 1
+        let core = try #require(simulation[hung].core)
+        simulation[hung].backendStands = true
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 1, count: 1_000))
+        for _ in 0..<60 { _ = try simulation.answer(leader, .put(put), as: PutResponse.self) }
+        #expect(core.appliedIndex - core.durableIndex > 50)
+        #expect(core.lastIndex - core.firstIndex < 15)
+        simulation.crash(hung)
+        simulation[hung].backendStands = false
+        try simulation.start(hung)
+        #expect(try simulation.waitForAgreement())
+        #expect(try simulation.hashes().count == 1)
+    }
+
     @Test func `a follower whose WAL hangs accepts a bounded number of bytes`() throws {
         let simulation = try Simulation(3, seed: 1, .init(backlogBytesMax: 40_000))
         let leader = try simulation.waitForQuiet()

@@ -12,6 +12,8 @@ struct Snapshots<Store: Backend> {
     var isSaving = false
     /// What was applied since the last one, in bytes of entries.
     var loggedBytes = 0
+    /// How many of those bytes had been applied when the log was last compacted ahead of a snapshot.
+    var loggedBytesAtCompaction = 0
     /// Up to which entry the log is not to be sent any more, once one stands for that.
     var cut: UInt64 = 0
     /// Raft's messages to followers that need one.
