@@ -41,6 +41,7 @@ extension PlantedBug {
             .watchTellsTooEarly, .progressAheadOfEvents, .previousPairIsCurrent:
             [.watches]
         case .leaseRevokedByDeposed, .keepAliveByDeposed, .leaseTimeLost: [.leases]
+        case .voteRequestWithoutCommit, .changeCommitNotPersisted: [.election]
         case .backlogUnbounded: [.boundedMemory]
         case .restoredLogTrusted: [.lostDataRefused]
         case .logCompactedDuringCatchUp: [.catchUp]

@@ -35,16 +35,18 @@ extension Scenario {
         // This entry deletes nothing. It moves the end of the batch into another sector.
         let padding = DeleteRangeRequest(key: [UInt8](repeating: 1, count: sectorSize))
         leader.core?.request(CallTable.ending, .deleteRange(padding))
+        // The commit of the first change would otherwise get a batch of its own.
+        world.pause(torn, for: Stage.second / 200)
         torn.tearTime = world.now
         stage.wait(for: "the torn write") { !torn.isUp }
+        stage.requireUncommittedChanges(2, in: torn)
 
-        // It acknowledges the second change from its log. A full disk prevents any later batch.
-        torn.fullUntil = .max
+        // It acknowledges the second change from its log. A full disk delays any later batch.
+        torn.fullUntil = world.now + 2 * Stage.second
         stage.start(torn)
         stage.join(4)
         stage.wait(for: "a fifth voter") { leader.configuration?.allVoters.count == 5 }
         world.kill(torn, cutsPower: false)
-        stage.requireUncommittedChanges(2, in: torn)
 
         torn.fullUntil = 0
         stage.partition(torn, from: [leader.place, 3, 4])

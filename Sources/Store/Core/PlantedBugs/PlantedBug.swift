@@ -54,6 +54,12 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     /// A member that lost its commit index campaigns with two unapplied changes in its log. Caught by the
     /// candidate's configuration.
     case campaignTwoChangesBehind = "campaign-two-changes-behind"
+    /// Vote requests lack the commit index, so a learner with the longest log never hears of its promotion.
+    /// Caught by the liveness of elections.
+    case voteRequestWithoutCommit = "vote-request-without-commit"
+    /// The commit of a membership change waits for the next write, and a crash loses it. Caught by the
+    /// liveness of elections.
+    case changeCommitNotPersisted = "change-commit-not-persisted"
 
     // Reads.
 

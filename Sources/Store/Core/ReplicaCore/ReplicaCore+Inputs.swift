@@ -38,7 +38,7 @@ extension ReplicaCore {
             || self.peers.publishTick != nil || self.raft.leader == 0
             || self.v2.store.nextExpiry != nil
         let longest = isWaitedFor ? self.options.heartbeatTicks : self.options.ticksPerSecond
-        let due = UInt64(max(1, min(longest, self.raft.ticksUntilDue ?? longest)))
+        let due = UInt64(max(1, min(longest, self.raft.ticksUntilDue)))
         let resumes = self.chores.compactionResumes
         return resumes > self.now ? min(due, resumes - self.now) : due
     }

@@ -3,6 +3,10 @@ import EtcdAPI
 import MVCC
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension ReplicaCore {
     /// Applies an entry that changes the raft configuration, and the members with it.
     ///
@@ -64,11 +68,22 @@ extension ReplicaCore {
         do throws(ConfChangeError) {
             let state = try self.raft.applyConfChange(change)
             if isNew { MemberRows.write(state, to: &self.keyspace.store) }
+            self.persistCommit(ofChange: entry)
             return true
         } catch {
             self.refuse(entry, "cannot change the configuration: \(error)")
             return false
         }
+    }
+
+    /// A member that forgot this commit in a crash would wait for a majority of the former voters.
+    private func persistCommit(ofChange entry: Entry) {
+        #if PlantedBugs
+        if PlantedBug.changeCommitNotPersisted.isAlive { return }
+        // This write would mostly repair the lost commit index that the bug is planted for.
+        if PlantedBug.campaignTwoChangesBehind.isAlive { return }
+        #endif
+        self.log.persistCommit(of: entry.index)
     }
 
     private func note(_ result: ConfChangeResult, isNew: Bool) {

@@ -13,7 +13,8 @@ import PlantedBugs
 //     what lets recovery tell a torn batch from damage.
 //  2. Every batch ends with a state record, even when the state is as before: a state record with
 //     anything behind it is proof that it was synced. A commit index that changes alone is not
-//     written; it rides in the next batch, for it can be learned again and promises nothing.
+//     written; it rides in the next batch, for it can be learned again and promises nothing. The
+//     caller requires the commit of a membership change, without which there may be no next leader.
 //  3. A segment is whole and zeroed before it has its name: room zeroed and synced, head written
 //     and synced, renamed, directory synced. The one before is cut to its length and synced first,
 //     so a segment that is not the last has no tail to judge. A name never precedes what it names,
@@ -155,14 +156,17 @@ public struct WALWriter: Sendable {
 
     /// Turns what was appended and set into one batch.
     ///
-    /// - Parameter steps: Receives the steps; until they are performed nothing in the batch may be
-    ///   promised, and no other batch may be flushed.
-    /// - Returns: Whether there was anything that needs the disk: entries, a term or a vote.
-    public mutating func flush(into steps: inout [DiskStep]) -> Bool {
+    /// - Parameters:
+    ///   - steps: Receives the steps; until they are performed nothing in the batch may be promised,
+    ///     and no other batch may be flushed.
+    ///   - commitMin: The state is written even alone if the log's commit index is below this.
+    /// - Returns: Whether there was anything that needs the disk: entries, a term, a vote or that commit.
+    public mutating func flush(into steps: inout [DiskStep], commitMin: UInt64 = 0) -> Bool {
         let promised =
             self.pendingState.term != self.state.term
             || self.pendingState.vote != self.state.vote
-        guard promised || !self.pending.isEmpty else { return false }
+        let isCommitDue = self.state.commit < commitMin
+        guard promised || isCommitDue || !self.pending.isEmpty else { return false }
         // Without a state record at its end nobody could tell that the batch was synced.
         precondition(
             self.pendingState.term > 0,

@@ -110,6 +110,30 @@ import Testing
         }
     }
 
+    @Test func `two of three voters elect a leader when all crashed after a promotion`() throws {
+        let simulation = try Simulation(2, seed: 1)
+        let leader = try simulation.waitForQuiet()
+        try simulation.run(turns: 240)
+        let addition = MemberAddRequest(peerURLs: ["http://127.0.0.3:2380"], isLearner: true)
+        _ = try simulation.answer(leader, .memberAdd(addition, id: 3), as: MemberAddResponse.self)
+        try simulation.join(3)
+        _ = try simulation.waitForQuiet()
+        for member in simulation.members { member.backendStands = true }
+        try simulation.run(turns: 20)
+        // This write's commit hangs, so the promotion cannot reach a backend.
+        _ = try simulation.answer(leader, .put(PutRequest(key: [1])), as: PutResponse.self)
+        try simulation.run(turns: 20)
+        _ = try simulation.answer(
+            leader,
+            .memberPromote(.init(id: 3)),
+            as: MemberPromoteResponse.self
+        )
+        try simulation.run(turns: 20)
+        for member in simulation.members { simulation.crash(member.id) }
+        for id in [3 - leader, 3] { try simulation.start(id) }
+        #expect(try simulation.run { simulation.leader != nil })
+    }
+
     @Test func `a change that is not allowed is refused by everybody alike`() throws {
         let simulation = try Simulation(3, seed: 6)
         let leader = try simulation.waitForLeader()

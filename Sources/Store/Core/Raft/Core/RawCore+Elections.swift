@@ -151,7 +151,7 @@ extension RawCore {
 
     private mutating func ask(_ type: MessageType, term: UInt64, context: [UInt8]) {
         for voter in self.configuration.allVoters where voter != self.id {
-            self.send(
+            self.sendWithCommit(
                 Message(
                     type: type,
                     to: voter,
@@ -251,6 +251,12 @@ extension RawCore {
         self.becomeFollower(term: self.term, leader: 0)
         let wait = 2 * self.options.heartbeatTicks + 1
         self.electionElapsed = max(0, self.electionTimeout - wait)
+    }
+
+    /// Waits longer than any drawn timeout, so that a refused candidate is the first to ask for the next term.
+    mutating func awaitNextCampaign() {
+        self.electionElapsed = 0
+        self.electionTimeout = 2 * self.options.electionTicks
     }
 
     /// Leaves time for the election that this member just supported.

@@ -19,6 +19,7 @@ extension RawCore {
         let isOurs =
             (message.from != self.id || hasReturned) && (message.to == self.id || message.to == 0)
         guard isOurs, !message.isLocal, message.fault == nil, self.divergence == nil else { return }
+        if message.isVoteRequest || message.isVoteResponse { self.takeCommit(of: message) }
         if message.term > self.term {
             guard self.takeNewerTerm(of: message) else { return }
         } else if message.term != 0, message.term < self.term {
@@ -59,7 +60,7 @@ extension RawCore {
     }
 
     /// Whether this member heard from a leader so recently that no election can be due.
-    private var isInLease: Bool {
+    var isInLease: Bool {
         self.options.checkQuorum && self.leader != 0 && !self.suspectsLeader
             && self.electionElapsed < self.options.electionTicks
     }
@@ -72,7 +73,13 @@ extension RawCore {
             if self.options.checkQuorum || self.options.preVote {
                 self.send(Message(type: .appResp, to: message.from))
             }
-        case .vote: self.record(.staleTerm(current: self.term), of: message)
+        case .vote:
+            self.record(.staleTerm(current: self.term), of: message)
+            guard self.isFromUnknownVoter(message) else { return }
+            self.sendWithCommit(
+                Message(type: .voteResp, to: message.from, term: self.term, reject: true)
+            )
+            self.awaitNextCampaign()
         case .preVote:
             self.record(.staleTerm(current: self.term), of: message)
             // A member that is behind would poll for ever without learning the term.
@@ -105,7 +112,7 @@ extension RawCore {
             .granted(message.round, candidate: message.from, last: message.candidatePosition)
         )
         // The candidate compares the answer's term with the one it asked for.
-        self.answer(message.from, type, term: message.term, reject: false)
+        self.sendWithCommit(Message(type: type, to: message.from, term: message.term))
         if isPoll {
             if self.suspectsLeader { self.postponeCampaign() }
             if self.role == .preCandidate, message.from < self.id { self.yield(to: message.from) }
@@ -117,24 +124,16 @@ extension RawCore {
 
     private mutating func refuse(_ message: Message, _ type: MessageType, isFree: Bool) {
         self.record(self.refusal(of: message, isFree: isFree), of: message)
-        self.answer(message.from, type, term: self.term, reject: true)
+        self.sendWithCommit(Message(type: type, to: message.from, term: self.term, reject: true))
+        if message.type == .vote, self.isFromUnknownVoter(message) { self.awaitNextCampaign() }
     }
 
-    /// Answers a candidate, with the voter's commit index; etcd's members ignore that.
+    /// Whether a member without a leader could vote for this candidate, but has not applied its addition.
     ///
-    /// A candidate that has missed the commit of a removal waits for a majority of the old voters. If
-    /// that is gone, and no other voter can be elected, only this answer ends the wait.
-    private mutating func answer(_ id: UInt64, _ type: MessageType, term: UInt64, reject: Bool) {
-        self.send(
-            Message(
-                type: type,
-                to: id,
-                term: term,
-                logTerm: self.log.term(at: self.log.committed) ?? 0,
-                commit: self.log.committed,
-                reject: reject
-            )
-        )
+    /// Its own requests never reach that candidate. Without pre-votes, its term could stay ahead for ever.
+    private func isFromUnknownVoter(_ request: Message) -> Bool {
+        self.leader == 0 && !self.configuration.isVoter(request.from)
+            && self.log.isUpToDate(lastIndex: request.index, lastTerm: request.logTerm)
     }
 
     /// The first condition of `answerCandidate` that a refused request fails.
@@ -152,13 +151,6 @@ extension RawCore {
 
     private mutating func record(_ refusal: ElectionEvent.Refusal, of request: Message) {
         self.electionEvents.append(.refused(request.round, candidate: request.from, refusal))
-    }
-
-    /// Adopts a voter's commit index, if this log has that entry.
-    private mutating func takeCommit(of message: Message) {
-        guard message.commit > self.log.committed, message.logTerm > 0 else { return }
-        guard self.log.matches(message.commit, term: message.logTerm) else { return }
-        self.log.commit(to: message.commit)
     }
 
     mutating func stepFollower(_ message: Message) {
@@ -182,8 +174,7 @@ extension RawCore {
             self.followLeader(message)
         case .preVoteResp where self.role == .preCandidate,
             .voteResp where self.role == .candidate:
-            self.takeCommit(of: message)
-            guard !self.hasUnappliedChange else { return self.abandonCampaign() }
+            guard self.configuration.isVoter(message.from) else { return }
             self.countVote(of: message.from, granted: !message.reject)
         default: break
         }

@@ -136,10 +136,10 @@ struct RawCore<Store: LogStore> {
     mutating func tick() {
         self.electionElapsed += 1
         guard self.role == .leader else {
-            if self.isPromotable, self.electionElapsed >= self.electionTimeout {
-                self.electionElapsed = 0
-                self.campaign(self.suspectsLeader ? .leaderUnreachable : .timeout)
-            }
+            // The count goes on unless a campaign begins: a reset would renew the silent leader's lease.
+            guard self.electionElapsed.isMultiple(of: self.electionTimeout) else { return }
+            self.campaign(self.suspectsLeader ? .leaderUnreachable : .timeout)
+            if self.role == .follower { self.announceCommit() }
             return
         }
         self.heartbeatElapsed += 1
@@ -163,7 +163,7 @@ struct RawCore<Store: LogStore> {
     /// A leader that was replaced meanwhile learns it from their answers; what it confirms until then
     /// needs a quorum. With leases that would not be so, and all ticks count.
     mutating func catchUp(ticks: Int) {
-        let late = ticks - (self.ticksUntilDue ?? ticks)
+        let late = ticks - self.ticksUntilDue
         let isLate = late > self.options.heartbeatTicks && self.options.readMode == .quorum
         // Only once in a row: who always comes late would never hold an election.
         // More than a few elections' time at once says no more than that nobody was heard.
@@ -181,10 +181,10 @@ struct RawCore<Store: LogStore> {
         self.tick()
     }
 
-    /// How many ticks may pass until one does something by itself; at least 1, nil for never.
-    var ticksUntilDue: Int? {
+    /// How many ticks may pass until one does something by itself; at least 1.
+    var ticksUntilDue: Int {
         guard self.role == .leader else {
-            return self.isPromotable ? max(1, self.electionTimeout - self.electionElapsed) : nil
+            return self.electionTimeout - self.electionElapsed % self.electionTimeout
         }
         let quorum = self.options.electionTicks - self.electionElapsed
         return max(1, min(quorum, self.options.heartbeatTicks - self.heartbeatElapsed))

@@ -128,8 +128,8 @@ public final class RawNode<Store: LogStore> {
     public func excuseDelay() { self.core.wasLate = false }
 
     /// How many ticks may pass until one does something by itself: a heartbeat, an election, a look
-    /// at who was heard; at least 1, and nil when no tick does anything.
-    public var ticksUntilDue: Int? { self.core.ticksUntilDue }
+    /// at who was heard; at least 1.
+    public var ticksUntilDue: Int { self.core.ticksUntilDue }
 
     /// Takes in a message from another member.
     ///

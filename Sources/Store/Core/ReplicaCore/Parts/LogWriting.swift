@@ -17,6 +17,8 @@ struct LogWriting {
     private var wal: WALWriter
     /// The state that the log was last given.
     private var state: HardState
+    /// The commit index that the WAL must record without waiting for other writes.
+    private var commitMin: UInt64 = 0
     /// Writes that no batch carries yet, and those of the batch on its way.
     private var waiting: [LogWrite] = []
     private var inBatch: [LogWrite] = []
@@ -43,6 +45,9 @@ struct LogWriting {
 
     mutating func add(_ write: LogWrite) { self.waiting.append(write) }
 
+    /// Has the next batch record that an applied entry is committed, even if nothing else is to be written.
+    mutating func persistCommit(of index: UInt64) { self.commitMin = index }
+
     mutating func advance(ticks: UInt64) {
         if self.isBatchOnItsWay { self.pendingTicks += ticks }
     }
@@ -54,13 +59,14 @@ struct LogWriting {
     ///
     /// Writes that need no disk are durable at once: what they promise stands already.
     mutating func takeBatch() -> DiskBatch? {
-        guard !self.isBatchOnItsWay, !self.waiting.isEmpty || self.snapshotToSave != nil else {
-            return nil
-        }
+        let hasWork =
+            !self.waiting.isEmpty || self.snapshotToSave != nil
+            || self.wal.state.commit < self.commitMin
+        guard !self.isBatchOnItsWay, hasWork else { return nil }
         var steps: [DiskStep] = []
         let segment = self.wal.segments.last
         for write in self.waiting { self.log(write, &steps) }
-        _ = self.wal.flush(into: &steps)
+        _ = self.wal.flush(into: &steps, commitMin: self.commitMin)
         if let snapshot = self.snapshotToSave {
             self.wal.save(snapshot, into: &steps)
             self.snapshotInBatch = snapshot

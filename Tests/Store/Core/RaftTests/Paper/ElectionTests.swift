@@ -334,19 +334,6 @@ struct QuietElectionTests {
     }
 
     @Test
-    func `a refused candidate learns what is committed`() {
-        let voter = member(log: [1, 1, 1], commit: 2)
-        let vote = Message(type: .vote, to: 1, from: 2, term: 2, logTerm: 1, index: 2)
-        let answers = voter.hear(vote)
-        #expect(answers.map(\.reject) == [true])
-        let candidate = member(2, log: [1, 1], adjust: { $0.preVote = false })
-        candidate.campaign()
-        candidate.work()
-        candidate.hear(answers[0])
-        #expect(candidate.commitIndex == 2)
-    }
-
-    @Test
     func `a follower sends nothing to a leader whose connection broke`() throws {
         let node = member(3, log: [1])
         let heartbeat = Message(type: .heartbeat, to: 3, from: 2, term: 1)

@@ -23,28 +23,6 @@ struct MembershipTests {
     }
 
     @Test
-    func `a voter that missed the commit of a removal is elected by the remaining majority`() {
-        let removal = ConfChange(type: .removeNode, nodeID: 4).encode()
-        var message = append([], after: 0, term: 0, from: 3, in: 1)
-        message.entries = [Entry(type: .confChange, term: 1, index: 1, data: removal)]
-        // Member 1 has the longer log, and only member 2 knows the commit. 3 and 4 are gone.
-        let nodes = [member(1, voters: [1, 2, 3, 4]), member(2, voters: [1, 2, 3, 4])]
-        nodes[0].hear(message)
-        nodes[0].hear(append([1], after: 1, term: 1, from: 3, in: 1))
-        (message.to, message.commit) = (2, 1)
-        nodes[1].hear(message)
-        for _ in 0..<200 {
-            for node in nodes { node.tick() }
-            var messages = nodes.flatMap { $0.work() }
-            while !messages.isEmpty {
-                messages = messages.filter { $0.to <= 2 }.flatMap { nodes[Int($0.to) - 1].hear($0) }
-            }
-        }
-        #expect(nodes.map(\.role) == [.leader, .follower])
-        #expect(nodes[0].configuration.allVoters == [1, 2, 3])
-    }
-
-    @Test
     func `a second change waits until the first is applied`() throws {
         let node = leader()
         try node.proposeConfChange(ConfChange(type: .addNode, nodeID: 4))

@@ -1,0 +1,63 @@
+#if PlantedBugs
+import PlantedBugs
+#endif
+
+/// How members without a leader tell each other that a membership change is committed; see decision 0006.
+///
+/// The voter with the longest log may have missed that commit. It would then take itself for a learner, or wait
+/// for a majority of the former voters, and refuse every other candidate.
+///
+/// Messages about votes use fields that etcd ignores in them:
+///
+///                 commit index   term of that entry
+///     request     commit         rejectHint
+///     response    commit         logTerm
+extension RawCore {
+    /// Sends a vote request or response with this member's commit index.
+    mutating func sendWithCommit(_ message: consuming Message) {
+        #if PlantedBugs
+        if PlantedBug.voteRequestWithoutCommit.isAlive, message.isVoteRequest {
+            return self.send(message)
+        }
+        #endif
+        message.commit = self.log.committed
+        let term = self.log.term(at: self.log.committed) ?? 0
+        if message.isVoteRequest { message.rejectHint = term } else { message.logTerm = term }
+        self.send(message)
+    }
+
+    /// Sends the voters the commit index of a member that cannot campaign, such as a learner.
+    ///
+    /// The message is the refusal of a pre-vote, which promises nothing and gets no answer.
+    mutating func announceCommit() {
+        guard self.term > 0, self.log.committed > 0 else { return }
+        for voter in self.configuration.allVoters where voter != self.id {
+            self.sendWithCommit(
+                Message(type: .preVoteResp, to: voter, term: self.term, reject: true)
+            )
+        }
+    }
+
+    /// Adopts the commit index of a message about votes, if that commits a membership change in this log.
+    mutating func takeCommit(of message: Message) {
+        guard self.role != .leader, !self.isInLease else { return }
+        let term = message.isVoteRequest ? message.rejectHint : message.logTerm
+        guard term > 0, self.log.matches(message.commit, term: term),
+            let changes = self.log.changes(after: self.log.committed, through: message.commit),
+            !changes.isEmpty
+        else { return }
+        if self.role != .follower { self.abandonCampaign() }
+        // A leader of a term before the sender's may lack these entries, and must not be followed any more.
+        let senderTermMax = message.type == .preVote ? message.term - 1 : message.term
+        if senderTermMax > self.term {
+            self.becomeFollower(term: senderTermMax, leader: 0)
+            self.electionEvents.append(.termAdvanced(term: self.term, sender: message.from))
+        }
+        self.log.commit(to: message.commit)
+    }
+}
+
+extension Message {
+    var isVoteRequest: Bool { self.type == .vote || self.type == .preVote }
+    var isVoteResponse: Bool { self.type == .voteResp || self.type == .preVoteResp }
+}
