@@ -59,6 +59,18 @@ import Workloads
         #expect(operations.count { $0.outcome == .ok } > operations.count - 20)
     }
 
+    @Test(arguments: 1...6)
+    func `a bare majority recovers just after a change of the voters`(seed: UInt64) {
+        var options = SwarmOptions(calm: seed)
+        (options.clients, options.rate, options.operations) = (1, 2, 0)
+        options.faultPhase = 40_000_000_000
+        options.commitTicks = 20
+        options.losesMinority = true
+        options.chores = ChoreKind.allCases.map { $0 == .reconfigure ? 30_000_000_000 : 0 }
+        let result = Simulation.run(options)
+        #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
+    }
+
     @Test func `a group commit delays writes briefly`() {
         func meanLatency(groupsWrites: Bool) -> Int64 {
             var options = SwarmOptions(calm: 1)

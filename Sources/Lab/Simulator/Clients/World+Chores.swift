@@ -96,21 +96,18 @@ extension World {
         self.ask(.moveLeader, leader, .moveLeader(MoveLeaderRequest(targetID: target)), .moveLeader)
     }
 
+    func grantLease(_ place: Int) {
+        self.operator.leaseCount += 1
+        // Above those that clients choose.
+        let id = 1 << 40 | self.operator.leaseCount
+        self.operator.leases.append(id)
+        let ttl = Int64(1 + self.random.below(10))
+        self.ask(.lease, place, .leaseGrant(LeaseGrantRequest(ttl: ttl, id: id)), .leaseGrant)
+    }
+
     private func tendLeases(_ place: Int) {
         let draw = self.random.below(4)
-        guard draw > 0, !self.operator.leases.isEmpty else {
-            self.operator.leaseCount += 1
-            // Above those that clients choose.
-            let id = 1 << 40 | self.operator.leaseCount
-            self.operator.leases.append(id)
-            let ttl = Int64(1 + self.random.below(10))
-            return self.ask(
-                .lease,
-                place,
-                .leaseGrant(LeaseGrantRequest(ttl: ttl, id: id)),
-                .leaseGrant
-            )
-        }
+        guard draw > 0, !self.operator.leases.isEmpty else { return self.grantLease(place) }
         let id = self.operator.leases[self.random.below(self.operator.leases.count)]
         switch draw {
         case 1:
@@ -148,8 +145,7 @@ extension World {
         if let learner = learners.first, !keepsLearner || voters.count < self.options.voters,
             self.random.chance(self.options.promotion)
         {
-            let request = MemberPromoteRequest(id: learner.id)
-            return self.change(.promote(learner.id), place, .memberPromote(request), .memberPromote)
+            return self.promote(learner.id, through: place)
         }
         let dead = core.cluster.members.first { member in
             self.place(of: member.id).map { self.nodes[$0].state == .dead } ?? false
@@ -162,17 +158,7 @@ extension World {
             ? voters.count < self.options.voters || keepsLearner
             : voters.count < 3 || voters.count < 7 && self.random.chance(0.5)
         if wantsMore, learners.isEmpty, self.nodes.count < Network.nodesMax {
-            let number = self.nodes.count + 1
-            let request = MemberAddRequest(
-                peerURLs: [Self.peerURL(number)],
-                isLearner: self.random.chance(0.8)
-            )
-            return self.change(
-                .add(number),
-                place,
-                .memberAdd(request, id: UInt64(number)),
-                .memberAdd
-            )
+            return self.addMember(through: place)
         }
         guard !replaces else { return }
         if let target = self.prepareWedge(place, core) {
@@ -180,6 +166,35 @@ extension World {
         } else if !self.liesInWait(.removal) {
             self.remove(nil)
         }
+    }
+
+    /// Takes the next step towards one voter more or less.
+    func changeVoters() {
+        guard !self.operator.isReconfiguring, let leader = self.leader,
+            let cluster = self.nodes[leader].core?.cluster
+        else { return }
+        let mayGrow = cluster.voters.count < 7 && self.nodes.count < Network.nodesMax
+        if cluster.voters.count > 2, self.random.chance(cluster.learners.isEmpty ? 0.3 : 0.05) {
+            self.remove(self.random.pick(cluster.voters).id, through: leader)
+        } else if let learner = cluster.learners.first {
+            self.promote(learner.id, through: leader)
+        } else if mayGrow {
+            self.addMember(through: leader)
+        }
+    }
+
+    private func addMember(through place: Int) {
+        let number = self.nodes.count + 1
+        let request = MemberAddRequest(
+            peerURLs: [Self.peerURL(number)],
+            isLearner: self.random.chance(0.8)
+        )
+        self.change(.add(number), place, .memberAdd(request, id: UInt64(number)), .memberAdd)
+    }
+
+    private func promote(_ id: UInt64, through place: Int) {
+        let request = MemberPromoteRequest(id: id)
+        self.change(.promote(id), place, .memberPromote(request), .memberPromote)
     }
 
     /// Removes a member, or anybody, unless another change is under way or nobody would be left.

@@ -102,8 +102,10 @@ extension World {
         return !voters.isEmpty && !voters.contains { $0.place == node.place }
     }
 
-    /// The members with a vote, as the leader knows them.
-    private var voters: [Node] { self.members.filter { $0.core?.isLearner == false } }
+    /// The members with a vote, as the leader knows them, except those that are left broken.
+    private var voters: [Node] {
+        self.members.filter { $0.core?.isLearner == false && !self.abandoned.contains($0.place) }
+    }
 
     private func repin(_ number: Int) {
         let voters = self.voters

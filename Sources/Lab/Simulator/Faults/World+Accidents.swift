@@ -79,6 +79,7 @@ extension World {
             node.hasLostData = false
             self.voteCheck.forget(node.place)
         }
+        node.learnt = nil
         if let sighting = accident.sighting { self.coverage.add(sighting) }
         self.trace.note(
             accident.kind == .lostDisk ? "data lost" : "data replaced by an older copy",

@@ -12,7 +12,7 @@ import Storage
 extension World {
     /// Stalls a follower's WAL, so that the next changes gather in one batch, and has that batch torn.
     func planTornReconfiguration(sparing place: Int) {
-        guard self.options.tearsReconfigurations,
+        guard self.options.tearsReconfigurations, self.phase == .faults,
             self.nodes.allSatisfy({ $0.tearTime == .max })
         else { return }
         let followers = self.nodes.filter { node in

@@ -64,6 +64,8 @@ package final class Node {
     var reign = Reign()
     var stall = StallRecord()
     var lag: LagRecord?
+    /// Kept only in runs that lose a minority.
+    var learnt: LearntMembership?
     /// Kept only in measured runs.
     var allegiance = Allegiance()
     var renewals = RenewalRecord()

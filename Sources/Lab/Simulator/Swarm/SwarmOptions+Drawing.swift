@@ -31,6 +31,7 @@ extension SwarmOptions {
         self.groupsWrites = seed % 7 > 4
         self.tearsReconfigurations =
             (1...4).contains(seed % 11) && self.contains(.chore(.reconfigure))
+        self.losesMinority = seed % 13 < 7 && self.contains(.chore(.reconfigure))
         if seed % 4 == 0, self.contains(.hazard(.stalledDisk)) { self.backlogBytesMax = 8_192 }
     }
 

@@ -74,6 +74,7 @@ extension SwarmOptions {
         if self.tearsReconfigurations {
             fields.append((SwarmPart.tornReconfiguration.name, "true"))
         }
+        if self.losesMinority { fields.append((SwarmPart.lostMinority.name, "true")) }
         fields.append((SwarmPart.regicide.name, "\(self.regicide)"))
         fields.append((SwarmPart.exile.name, "\(self.exile)"))
         fields.append(("upgrades", "\(self.upgrades)"))

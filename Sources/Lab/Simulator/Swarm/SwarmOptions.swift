@@ -104,6 +104,8 @@ package struct SwarmOptions: Sendable {
     package var wedge = 0.0
     /// Whether followers lose power while they write membership changes.
     package var tearsReconfigurations = false
+    /// Whether a bare majority has to recover without the others, also just after changes of the voters.
+    package var losesMinority = false
     /// How likely a new leader dies after its first few effects.
     package var regicide = 0.0
     /// How likely a leader is cut off, or stands still, until the others have another one.

@@ -24,6 +24,8 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
     case slowLink
     /// A follower keeps membership changes and loses their commit index.
     case tornReconfiguration
+    /// All members but a bare majority stay down.
+    case lostMinority
 
     /// All of them, the largest first: without the faults a run is easier to read than without losses.
     package static let allCases: [SwarmPart] =
@@ -31,7 +33,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         + ChoreKind.allCases.map(Self.chore)
         + [
             .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration,
-            .loss, .repetition, .reordering,
+            .lostMinority, .loss, .repetition, .reordering,
         ]
 
     /// Its name on a command line; a hazard and a fault may have the same one, and then the fault is
@@ -51,6 +53,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         case .upgrades: "upgrades"
         case .slowLink: "slow-link"
         case .tornReconfiguration: "torn-reconfiguration"
+        case .lostMinority: "lost-minority"
         }
     }
 
@@ -102,6 +105,7 @@ extension SwarmOptions {
         case .upgrades: self.upgrades
         case .slowLink: self.bandwidth > 0
         case .tornReconfiguration: self.tearsReconfigurations
+        case .lostMinority: self.losesMinority
         }
     }
 
@@ -122,6 +126,7 @@ extension SwarmOptions {
         case .upgrades: self.upgrades = false
         case .slowLink: self.bandwidth = 0
         case .tornReconfiguration: self.tearsReconfigurations = false
+        case .lostMinority: self.losesMinority = false
         }
     }
 

@@ -31,6 +31,8 @@ extension World {
             generation: connection.generation,
             sent: self.now
         )
+        self.interruptChange(in: flight)
+        if self.interruptedChange?.drops(flight) == true { return self.lost(flight) }
         // A forwarded proposal that came twice would be proposed twice, as in etcd: its streams do
         // not repeat what they carry.
         let mayRepeat = message.type != .prop && database == nil

@@ -70,6 +70,7 @@ extension World {
             }
             return
         }
+        if self.mayLoseMinority { return self.loseMinority() }
         guard self.reconfigures == 0, self.hasFounders, self.random.chance(0.5),
             !self.nodes.contains(where: \.isStruck)
         else { return }
@@ -101,7 +102,28 @@ extension World {
         return self.options.chores[kind]
     }
 
+    private func awaitQuorumAgain() {
+        self.quorumTarget = nil
+        self.enter(.quorum)
+    }
+
+    private func look(at change: InterruptedChange) {
+        if self.now >= change.deadline {
+            self.interruptedChange = nil
+            self.loseMinority()
+            self.awaitQuorumAgain()
+        } else if change.entry == nil {
+            self.changeVoters()
+        }
+    }
+
     private func lookAtQuorum() {
+        if let change = self.interruptedChange { return self.look(at: change) }
+        if self.isMinorityLost, !self.isMajority(self.survivors) {
+            // A change that was still under way has reached them, and needs a lost member.
+            self.healAbandoned()
+            return self.awaitQuorumAgain()
+        }
         let patience = self.now - self.phaseBegan
         let members = self.members.filter { !self.abandoned.contains($0.place) }
         guard let leader = self.leader, !self.abandoned.contains(leader) else {
@@ -124,7 +146,7 @@ extension World {
             return self.fail(.progress, "timed out waiting for a response from a healed quorum")
         }
         self.healAbandoned()
-        self.enter(.healed)
+        if !self.planInterruptedChange() { self.enter(.healed) }
     }
 
     private func healAbandoned() {
@@ -136,6 +158,7 @@ extension World {
             if self.nodes[place].state == .down { self.start(place, self.nodes[place].life) }
         }
         self.abandoned = []
+        self.isMinorityLost = false
     }
 
     private func lookAtHealed() {

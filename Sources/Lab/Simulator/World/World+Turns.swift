@@ -52,6 +52,7 @@ extension World {
         if node.reign.exile <= self.now { self.exile(node) }
         guard node.life == life, let core = node.core else { return }
         self.checkRenewals(node, core)
+        if self.options.losesMinority { self.noteLearntMembership(node, core) }
         if node.effects.hasMore || core.wantsTurn { self.planTurn(node) }
     }
 

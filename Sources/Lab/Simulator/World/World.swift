@@ -68,6 +68,10 @@ package final class World {
     var `operator` = Operator()
     /// How many nodes the phase of the quorum leaves alone: they stay broken.
     var abandoned: [Int] = []
+    /// Whether the fault `lost-minority` chose them.
+    var isMinorityLost = false
+    var interruptedChange: InterruptedChange?
+    var interruptedChangeCount = 0
     /// How many final reads are under way, and whether they have begun.
     var finalReads = 0
     var hasReadAll = false

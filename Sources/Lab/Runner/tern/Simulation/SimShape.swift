@@ -71,7 +71,8 @@ struct SimShape: ParsableArguments {
             case .hazard: "Unscheduled faults"
             case .chore: "Admin operations"
             case .loss, .repetition, .reordering: "Message faults"
-            case .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration:
+            case .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration,
+                .lostMinority:
                 "Targeted faults"
             }
         }
