@@ -16,6 +16,8 @@ struct ConfigurationFile {
     private var settings: [String: ConfigurationSetting] = [:]
     /// The settings in places where etcd ignores them.
     private var strays: [ConfigurationSetting] = []
+    /// The invalid values in those places.
+    private var strayMistakes: [(flag: String, line: Int, sentence: String)] = []
 
     /// Reads a file; throws everything that is wrong in it.
     init(reading path: String) throws(ProgramError) {
@@ -36,6 +38,7 @@ struct ConfigurationFile {
         self.problems = typos.typos.map { ($0.line, $0.sentence) }
         if let root = self.root(of: typos) { self.takeAll(root) }
         self.takeStrays()
+        self.reportStrayMistakes()
         self.setValues()
         guard self.problems.isEmpty else {
             let sentences = self.problems.sorted { $0.line < $1.line }.map { line, sentence in
@@ -140,7 +143,7 @@ struct ConfigurationFile {
             }
         } catch {
             guard isStray else { return self.problems.append((node.line, error.sentence)) }
-            self.warn(node.line, "\(error.sentence); it is ignored, as in etcd")
+            self.strayMistakes.append((flag.name, node.line, error.sentence))
         }
     }
 
@@ -167,6 +170,20 @@ struct ConfigurationFile {
         }
     }
 
+    /// Ignores invalid stray keys, unless the member relies on valid ones.
+    ///
+    /// Otherwise a member could serve with a stray certificate, but without the check of clients beside it.
+    private mutating func reportStrayMistakes() {
+        let reliesOnStrays = self.strays.contains { self.settings[$0.flag]?.place == $0.place }
+        for (flag, line, sentence) in self.strayMistakes {
+            if reliesOnStrays, self.settings[flag] == nil {
+                self.problems.append((line, sentence))
+            } else {
+                self.warn(line, "\(sentence); it is ignored, as in etcd")
+            }
+        }
+    }
+
     /// Refuses two values between which etcd and ternd 0.4.0 choose differently.
     private mutating func compare(_ stray: ConfigurationSetting, with proper: ConfigurationSetting)
     {
@@ -189,6 +206,7 @@ struct ConfigurationFile {
             } else if flag == "name", self.settings["data-dir"] == nil {
                 self.keepDirectory(of: setting, former: former, suffix: ".etcd")
             }
+            if flag == "name" { self.keepListedName(setting, former: former) }
             // Quotes around the present text would take a member out of a directory that was kept.
             guard self.values[flag] == setting.value else { continue }
             self.warn(
@@ -198,18 +216,33 @@ struct ConfigurationFile {
         }
     }
 
+    /// Keeps the name that 0.4.0 read, if `initial-cluster` lists the member only under that name.
+    private mutating func keepListedName(_ setting: ConfigurationSetting, former: String) {
+        let members = self.settings["initial-cluster"]?.value.split(separator: ",") ?? []
+        let names = members.map { String($0.prefix { $0 != "=" }) }
+        guard names.contains(former), !names.contains(setting.value) else { return }
+        // The name also chooses the default directory.
+        if self.settings["data-dir"] == nil, Self.mayHaveData("\(setting.value).etcd") { return }
+        self.values.set("name", former)
+        self.warn(
+            setting.line,
+            "the member is called \(former), as in initial-cluster; write name: \"\(former)\""
+        )
+    }
+
+    private static func mayHaveData(_ path: String) -> Bool {
+        Files.isDirectory(path) && (try? Files.list(path))?.isEmpty != true
+    }
+
     /// Keeps a member in the directory that 0.4.0 derived from a setting, so that it does not start empty.
     private mutating func keepDirectory(
         of setting: ConfigurationSetting,
         former: String,
         suffix: String
     ) {
-        func mayHaveData(_ path: String) -> Bool {
-            Files.isDirectory(path) && (try? Files.list(path))?.isEmpty != true
-        }
         let (old, new) = (former + suffix, setting.value + suffix)
-        guard mayHaveData(old) else { return }
-        if mayHaveData(new) {
+        guard Self.mayHaveData(old) else { return }
+        if Self.mayHaveData(new) {
             let sentence =
                 "\(setting.place) means the directory \(new), but ternd 0.4.0 used \(old), and both"
                 + " have files; write the intended text in quotes"

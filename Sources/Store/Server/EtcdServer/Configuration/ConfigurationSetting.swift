@@ -6,8 +6,12 @@ struct ConfigurationSetting {
         let sentence: String
     }
 
-    /// The flags of the kind text whose values are numbers, so that `1e3` means 1000.
-    private static let numericFlags: Set = ["auto-compaction-retention", "compat-version"]
+    /// The flags of the kind text for which `1e3` means 1000.
+    ///
+    /// The IDs of a cluster derive from its token, so every release must read that alike.
+    private static let numericFlags: Set = [
+        "auto-compaction-retention", "compat-version", "initial-cluster-token",
+    ]
 
     let flag: String
     /// The key, behind those of its groups.

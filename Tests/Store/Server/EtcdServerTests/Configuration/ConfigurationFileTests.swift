@@ -113,6 +113,10 @@ private func configuration(
             "peer-transport-security:\n  allowed-cn: [a]\n  allowed-cns: [b]",
             "FILE:3: peer-transport-security.allowed-cns contradicts peer-transport-security.allowed-cn in line 2, which etcd uses; remove one"
         ),
+        (
+            "cert-file: a\nkey-file: b\nclient-cert-auth: 'true'",
+            "FILE:3: client-cert-auth must be true or false, without quotes"
+        ),
         ("- a", "FILE must be a mapping of flag names to values"),
         (
             "client-transport-security:\n  cert-file: /a",
@@ -159,6 +163,10 @@ private func configuration(
             ("proxy: off\nname: a", \.name, "a"),
             ("initial-cluster-token: ''", \.clusterToken, ""),
             ("initial-cluster-token:", \.clusterToken, "etcd-cluster"),
+            ("initial-cluster-token: 2024.10", \.clusterToken, "2024.1"),
+            ("initial-cluster-token: '2024.10'", \.clusterToken, "2024.10"),
+            ("name: 01\ninitial-cluster: 1=http://localhost:2380", \.name, "1"),
+            ("name: 01\ninitial-cluster: 01=http://localhost:2380", \.name, "01"),
             ("name: ''", \.dataDirectory, "default.etcd"),
             ("auto-compaction-retention: 1.0", \.autoCompaction, "periodic(3600000000000)"),
             ("name: 2026-12-18", \.name, "2026-12-18"),
