@@ -301,7 +301,10 @@ package struct ImportedCluster {
         let plane = ImportedControlPlane(settings, members: members, supplied: self.input.supplied)
         guard self.options.addsKubernetes else {
             guard self.members[0].launch.isControlPlane else { return }
-            if !plane.copy.compacts { self.realCluster.kubernetesCompacts = false }
+            if !plane.copy.compacts {
+                self.realCluster.kubernetesCompacts = false
+                self.markUsed(settings.paths)
+            }
             return self.input.note(
                 "This is the etcd of a Kubernetes cluster; --kubernetes adds a control plane to the copy."
             )
@@ -309,8 +312,11 @@ package struct ImportedCluster {
         self.keys.append(("kubernetes", ControlPlane.keys.document(plane.copy)))
         self.realCluster.controlPlane = plane.real
         for sentence in plane.notes { self.input.note(sentence) }
-        for (index, file) in self.input.files.enumerated() where settings.paths.contains(file.path)
-        {
+        self.markUsed(settings.paths)
+    }
+
+    private mutating func markUsed(_ paths: Set<String>) {
+        for (index, file) in self.input.files.enumerated() where paths.contains(file.path) {
             self.input.files[index].isUsed = true
         }
     }

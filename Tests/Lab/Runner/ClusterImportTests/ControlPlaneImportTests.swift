@@ -47,6 +47,41 @@ import Testing
         #expect(storeOnly.spec.realCluster?.kubernetesCompacts == false)
     }
 
+    @Test(arguments: [
+        ("kube-apiserver-arg: [authentication-config=a]", false, true),
+        ("kube-apiserver-arg: [authentication-config=a, anonymous-auth=false]", true, false),
+        ("kube-apiserver-arg: [anonymous-auth=true]", false, false),
+        (
+            "kind: ClusterConfiguration\napiServer: {extraArgs: {authentication-config: a}}", false,
+            true
+        ),
+    ])
+    func `anonymous access is unknown if a file of the apiserver decides it`(
+        _ text: String,
+        _ isRefused: Bool,
+        _ isUnknown: Bool
+    ) throws {
+        let copy = try self.copy(["c.yaml": text])
+        #expect(copy.spec.kubernetes?.refusesAnonymous == isRefused)
+        #expect(copy.remarks.contains("your authentication-config may not") == isUnknown)
+    }
+
+    @Test func `the address of an apiserver is no patch of Talos`() throws {
+        let copy = try self.copy(["etcd.sh": Self.etcd, "v.yaml": "cluster: {apiServer: host}"])
+        #expect(copy.spec.kubernetes?.refusesAnonymous == false)
+        #expect(copy.spec.realCluster?.controlPlane?.unknown.count == 2)
+    }
+
+    @Test func `a pod that turns off compaction counts without a control plane too`() throws {
+        let pod =
+            "kind: Pod\nspec: {containers: [{name: kube-apiserver, args: [--etcd-compaction-interval=0]}]}"
+        let copy = try Copy(["c.yaml": "kind: ClusterConfiguration", "api.yaml": pod]) {
+            $0.nodes = 3
+        }
+        #expect(copy.spec.realCluster?.kubernetesCompacts == false)
+        #expect(!copy.remarks.contains("Nothing is copied"))
+    }
+
     @Test func `the endpoint is a difference until the file describes it`() throws {
         let spec = try self.copy(["c.yaml": Self.kubeadm]).spec
         let real = try #require(spec.realCluster?.controlPlane)

@@ -10,7 +10,7 @@ import Testing
         _ name: String
     ) throws {
         let copy = try Copy(["etcd.service": Self.unit, name: text])
-        #expect(copy.flags.isEmpty && copy.remarks.contains("has no settings"))
+        #expect(copy.flags.isEmpty && copy.remarks.contains("\(name) has no settings"))
     }
 
     @Test(arguments: ["ETCD_NAME=a", "colour: red"])

@@ -7,8 +7,6 @@ struct ControlPlaneSettings {
 
     /// The kubelet's default.
     private static let podGraceSeconds = 30
-    /// Talos, k3s and RKE2 give this flag to every apiserver.
-    private static let noAnonymousAccess = "--anonymous-auth=false"
 
     /// The values by name; a component that the input does not describe has no entry.
     private(set) var flags: [Component: [String: String]] = [:]
@@ -34,8 +32,8 @@ struct ControlPlaneSettings {
 
     /// A patch may have nothing but the section of a component.
     private static func isTalos(_ document: YAMLValue) -> Bool {
-        Talos.matches(document) || document[path: "cluster.apiServer"] != nil
-            || document[path: "cluster.controllerManager"] != nil
+        Talos.matches(document) || document[path: "cluster.apiServer"]?.isMapping == true
+            || document[path: "cluster.controllerManager"]?.isMapping == true
     }
 
     private mutating func read(kubeadm document: YAMLValue) {
@@ -48,22 +46,24 @@ struct ControlPlaneSettings {
 
     private mutating func read(talos documents: [YAMLValue]) {
         guard !documents.isEmpty else { return }
-        self.addDefaults(of: "Talos")
         for cluster in documents.compactMap({ $0["cluster"] }) {
             self.readSections(of: cluster)
             self.readRelease(in: cluster[path: "apiServer.image"])
             if cluster[path: "controlPlane.endpoint"] != nil { self.hasEndpoint = true }
             self.others.formUnion(cluster.keyNames.filter { $0.hasSuffix("EncryptionSecret") })
         }
+        self.addDefaults(of: "Talos", refusesAnonymous: true)
     }
 
     private mutating func read(rancher documents: [YAMLValue]) {
         guard !documents.isEmpty else { return }
-        self.addDefaults(of: "k3s and RKE2")
         for component in Component.allCases {
             let items = Rancher.list("\(component.rawValue)-arg", in: documents)
             self.add(items.map { "--\($0.text.drop { $0 == "-" })" }, to: component)
         }
+        // Newer releases leave anonymous access to this file (pkg/daemons/control/server.go in k3s).
+        let hasAuthenticationFile = self.flags[.apiserver]?["authentication-config"] != nil
+        self.addDefaults(of: "k3s and RKE2", refusesAnonymous: !hasAuthenticationFile)
         let relevant =
             /(apiserver|controller-manager)(?!-arg)|^(audit-|control-plane-|pod-security-|profile$|secrets-encryption)/
         for document in documents {
@@ -73,10 +73,15 @@ struct ControlPlaneSettings {
         }
     }
 
-    private mutating func addDefaults(of distribution: String) {
-        self.add([Self.noAnonymousAccess], to: .apiserver)
+    private mutating func addDefaults(of distribution: String, refusesAnonymous: Bool) {
+        guard refusesAnonymous, self.flags[.apiserver]?["anonymous-auth"] == nil else {
+            return self.notes.append(
+                "The import assumes none of the default flags of \(distribution) for the control plane."
+            )
+        }
+        self.add(["--anonymous-auth=false"], to: .apiserver)
         self.notes.append(
-            "Of the default flags of \(distribution), the copy's control plane has only anonymous-auth."
+            "Of the default flags of \(distribution) for the control plane, the import assumes only anonymous-auth=false."
         )
     }
 

@@ -28,6 +28,12 @@ struct ImportedControlPlane {
                 )
             }
         }
+        let flags = settings.flags[.apiserver] ?? [:]
+        if flags["authentication-config"] != nil, flags["anonymous-auth"] == nil {
+            self.notes.append(
+                "The copy allows anonymous access, which your authentication-config may not; if your /readyz answers 401, add anonymous-auth: false to kubernetes.apiserverFlags."
+            )
+        }
         self.notes += self.real.differences(of: self.copy)
         if !self.real.unknown.isEmpty {
             let files = self.real.unknown.map { "\($0.rawValue).yaml" }.joined(separator: " and ")

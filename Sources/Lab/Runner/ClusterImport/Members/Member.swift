@@ -145,7 +145,7 @@ struct Member {
         self.settings = [:]
         guard !file.isEmpty, let document = try file.documents().first else {
             return input.note(
-                "The configuration file has no settings, so etcd runs with its defaults."
+                "The configuration file \(file.name) has no settings, so etcd runs with its defaults."
             )
         }
         self.read(document, supplied: input.supplied)
