@@ -41,6 +41,8 @@ package struct SourceFailure: Error {
 package enum BackupWarning: Sendable {
     case endpointFailed(String, reason: String)
     case otherCluster(summary: String)
+    /// Only half of the endpoints belong to the source, and no earlier backup confirms it.
+    case unconfirmedCluster(summary: String)
     case nothingToCompare
     case keysLost(name: String, lost: Int, total: Int, isProtected: Bool)
     /// Larger losses have taken all places, so the next run may delete this backup.

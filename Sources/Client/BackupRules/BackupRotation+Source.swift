@@ -24,6 +24,9 @@ extension BackupRotation {
         let (cluster, snapshot): (EndpointPoll.Cluster, Snapshot)
         if let chosen = poll.majority ?? (hasKeysToCompare ? nil : poll.unopposed) {
             (cluster, snapshot) = (chosen, try await self.fetch(from: chosen, in: poll))
+            if poll.majority == nil {
+                self.environment.warn(.unconfirmedCluster(summary: poll.summary))
+            }
         } else {
             (cluster, snapshot) = try await self.fetchByHistory(in: poll)
         }

@@ -1,24 +1,22 @@
-/// The keys of an earlier backup that a new snapshot lacks.
-struct KeyLoss {
-    let entry: BackupSeries.Entry
-    let lost: Set<[UInt8]>
-    let keyCount: Int
-
-    init(of entry: BackupSeries.Entry, _ content: SnapshotContent, in later: SnapshotContent) {
-        self.entry = entry
-        self.lost = content.keys(lostIn: later)
-        self.keyCount = content.permanentKeyCount
-    }
-
-    var isMost: Bool { 2 * self.lost.count > self.keyCount }
-
-    /// Whether half of the keys will be gone within 100 backups; anything slower is ordinary turnover.
-    var isFast: Bool { 200 * self.lost.count >= self.keyCount * (self.entry.baselineAge + 1) }
-}
-
 extension BackupSeries {
     package static let protectedMax = 4
-    private static let baselinesMax = 2
+
+    /// The losses that one baseline can follow.
+    private struct BaselineRule {
+        /// A loss that needs more backups to take half of the keys is ordinary turnover.
+        let backupsMax: Int
+        var needsShrinking = false
+    }
+
+    /// One for each baseline.
+    ///
+    /// There are several, so that an earlier or slower loss does not hide the start of a new one.
+    private static let baselineRules = [
+        BaselineRule(backupsMax: 10),
+        BaselineRule(backupsMax: 100),
+        BaselineRule(backupsMax: 100),
+        BaselineRule(backupsMax: 10_000, needsShrinking: true),
+    ]
 
     /// Protects the backups that have lost most of their keys, and chooses the next baselines.
     ///
@@ -26,17 +24,17 @@ extension BackupSeries {
     /// - Returns: The losses of the backups that it has protected.
     mutating func record(_ losses: [KeyLoss]) -> [KeyLoss] {
         var protected: [KeyLoss] = []
+        var covered: Set<[UInt8]> = []
         for loss in losses {
             self.update(loss.entry.name) { $0.baselineAge = 0 }
             guard loss.isMost else { continue }
-            // A second file for the same loss has to be worth its place: a tenth more keys.
-            if let newer = protected.last, 10 * loss.lost.count <= 11 * newer.lost.count {
-                continue
-            }
+            // An older backup is worth a place if the newer ones lack over a tenth of its lost keys.
+            guard 10 * loss.count(outside: covered) > loss.lost.count else { continue }
+            covered.formUnion(loss.lost)
             protected.append(loss)
             self.update(loss.entry.name) { $0.lostKeys = max($0.lostKeys, loss.lost.count) }
         }
-        self.chooseBaselines(from: losses.filter { !$0.isMost && $0.isFast })
+        self.chooseBaselines(from: losses.filter { !$0.isMost })
         return protected
     }
 
@@ -50,17 +48,22 @@ extension BackupSeries {
         return released
     }
 
-    /// Takes the backups that together have the most lost keys, so that an old deletion hides no new one.
+    /// Takes the backups that together have the most lost keys beyond ordinary turnover.
+    ///
+    /// Turnover grows with age, so the backup from the start of a loss wins over one with older values.
     private mutating func chooseBaselines(from losses: [KeyLoss]) {
         var covered: Set<[UInt8]> = []
-        for _ in 0..<Self.baselinesMax {
-            let gains = losses.map { loss in loss.lost.count { !covered.contains($0) } }
-            guard let gain = gains.max(), gain > 0, let best = gains.firstIndex(of: gain) else {
-                return
+        for rule in Self.baselineRules {
+            var candidates: [(loss: KeyLoss, excess: Double)] = []
+            for loss in losses where loss.isShrinking || !rule.needsShrinking {
+                let turnover = loss.turnover(halvingIn: rule.backupsMax)
+                let gain = loss.count(outside: covered)
+                guard gain > 0, Double(loss.lost.count) >= turnover else { continue }
+                candidates.append((loss, Double(gain) - turnover))
             }
-            let entry = losses[best].entry
-            self.update(entry.name) { $0.baselineAge = entry.baselineAge + 1 }
-            covered.formUnion(losses[best].lost)
+            guard let best = candidates.max(by: { $0.excess < $1.excess })?.loss else { continue }
+            self.update(best.entry.name) { $0.baselineAge = best.entry.baselineAge + 1 }
+            covered.formUnion(best.lost)
         }
     }
 }

@@ -1,22 +1,28 @@
 /// The keys in a verified snapshot.
 package struct SnapshotContent {
+    package enum Lifetime: Sendable {
+        case permanent
+        case leased
+        /// The key is under a prefix that the user has declared short-lived.
+        case short
+    }
+
     package struct KeyState: Equatable, Sendable {
         package let createRevision: Int64
         package let modRevision: Int64
         package let valueHash: UInt32
-        /// Whether it is expected to go, as a key with a lease is.
-        package let isTemporary: Bool
+        package let lifetime: Lifetime
 
         package init(
             createRevision: Int64,
             modRevision: Int64,
             valueHash: UInt32,
-            isTemporary: Bool
+            lifetime: Lifetime
         ) {
             self.createRevision = createRevision
             self.modRevision = modRevision
             self.valueHash = valueHash
-            self.isTemporary = isTemporary
+            self.lifetime = lifetime
         }
     }
 
@@ -47,15 +53,15 @@ package struct SnapshotContent {
         self.keysAt = keysAt
     }
 
-    var permanentKeyCount: Int { self.keys.values.count { !$0.isTemporary } }
+    func count(of lifetime: Lifetime) -> Int { self.keys.values.count { $0.lifetime == lifetime } }
 
-    /// The permanent keys that a later snapshot lacks.
+    /// The keys of one lifetime that a later snapshot lacks.
     ///
     /// A key that was created again with another value is lost too, because an application may fill a
     /// wiped store with defaults under the old names.
-    func keys(lostIn later: SnapshotContent) -> Set<[UInt8]> {
+    func keys(_ lifetime: Lifetime, lostIn later: SnapshotContent) -> Set<[UInt8]> {
         var lost: Set<[UInt8]> = []
-        for (key, old) in self.keys where !old.isTemporary {
+        for (key, old) in self.keys where old.lifetime == lifetime {
             let new = later.keys[key]
             if new?.createRevision != old.createRevision, new?.valueHash != old.valueHash {
                 lost.insert(key)
@@ -80,9 +86,10 @@ package struct SnapshotContent {
                 guard state == old else { return .diverges }
                 hasUnchangedKey = true
             }
-            if !old.isTemporary { survivors += 1 }
+            if old.lifetime == .permanent { survivors += 1 }
         }
         // After a wipe, an application's first keys can get their old revisions again.
-        return hasUnchangedKey && 2 * survivors > earlier.permanentKeyCount ? .continues : .unknown
+        return hasUnchangedKey && 2 * survivors > earlier.count(of: .permanent)
+            ? .continues : .unknown
     }
 }

@@ -42,6 +42,8 @@ import Testing
             $ rm b/series.json; rotate $both
             Error: the endpoints disagree on the cluster, or too few answer
             [1]
+            $ stop $!; rotate $both
+            Warning: half of the endpoints did not answer
             """#
         )
     }

@@ -41,6 +41,18 @@ import Testing
         )
     }
 
+    @Test func `a store of only leased keys may replace them, but not be emptied`() async throws {
+        try await Session.expectAfterBackups(
+            #"""
+            $ lease=$(ternctl lease grant 900 | cut -d' ' -f2); put "--lease=$lease "{a,b}; rotate
+            $ ternctl del --prefix '' > /dev/null; put "--lease=$lease "{c,d}; rotate
+            $ ternctl del --prefix '' > /dev/null; rotate --keep 1; kept
+            Warning: the store has lost 2 of the 2 keys in b/4
+            4 5
+            """#
+        )
+    }
+
     @Test func `the last backups of earlier days stay on request`() async throws {
         try await Session.expectAfterBackups(
             #"""

@@ -5,8 +5,8 @@ struct BackupOracle {
     }
 
     private static let protectedMax = 4
-    /// The protected backups, two baselines, and three that are about to be deleted.
-    private static let extraFilesMax = Self.protectedMax + 5
+    /// The protected backups, four baselines, and three that are about to be deleted.
+    private static let extraFilesMax = Self.protectedMax + 7
 
     /// The store at the time of each backup.
     private(set) var contents: [String: ModelStore] = [:]

@@ -23,6 +23,7 @@ struct ModelStore {
     var revision: Int64 { Int64(self.states.count) }
     var keys: [String: Value] { self.keys(at: self.revision) }
     var permanentKeys: [String] { self.keys.keys.filter { !Self.isEvent($0) }.sorted() }
+    private var leasedKeys: [String] { self.keys.keys.filter { $0.hasPrefix(Self.leasedPrefix) } }
 
     static func isEvent(_ key: String) -> Bool { !key.hasPrefix("/app/") }
 
@@ -44,6 +45,11 @@ struct ModelStore {
 
     func keyCount(lostIn later: ModelStore) -> Int {
         let kept = later.keys
+        if self.keys.keys.allSatisfy(Self.isEvent) {
+            let leased = self.leasedKeys
+            let areGone = leased.allSatisfy { kept[$0] == nil }
+            return areGone && 2 * later.leasedKeys.count < leased.count ? leased.count : 0
+        }
         return self.keys.count {
             !Self.isEvent($0.key) && kept[$0.key]?.created != $0.value.created
         }

@@ -91,6 +91,11 @@ final class SimulatedStage: BackupStage {
         return store
     }
 
+    private static func lifetime(of key: String) -> SnapshotContent.Lifetime {
+        if key.hasPrefix(ModelStore.leasedPrefix) { return .leased }
+        return ModelStore.isEvent(key) ? .short : .permanent
+    }
+
     private func content(of store: ModelStore) throws -> SnapshotContent {
         try SnapshotContent(revision: store.revision, compactRevision: store.compacted) {
             revision in
@@ -101,7 +106,7 @@ final class SimulatedStage: BackupStage {
                     createRevision: value.created,
                     modRevision: value.modified,
                     valueHash: UInt32(value.text),
-                    isTemporary: ModelStore.isEvent(key)
+                    lifetime: Self.lifetime(of: key)
                 )
             }
             return keys

@@ -34,6 +34,11 @@ extension BackupRun {
         case .endpointFailed(let endpoint, let reason): return "\(endpoint): \(reason)"
         case .otherCluster(let summary):
             return "ignoring \(summary), which is separate from the cluster that is backed up"
+        case .unconfirmedCluster(let summary):
+            return """
+                half of the endpoints did not answer, so check that this is the right cluster \
+                (\(summary))
+                """
         case .nothingToCompare:
             return "no earlier backup is left under its name, so this run cannot notice a loss"
         case .keysLost(let name, let lost, let total, let isProtected):

@@ -114,6 +114,14 @@ final class BackupRun: BackupEnvironment {
 
     func discardDownload() { self.incoming = nil }
 
+    private static func lifetime(
+        of pair: KeyValue,
+        churnPrefixes: [[UInt8]]
+    ) -> SnapshotContent.Lifetime {
+        if churnPrefixes.contains(where: { pair.key.starts(with: $0) }) { return .short }
+        return pair.lease == 0 ? .permanent : .leased
+    }
+
     /// Verifies the file as `snapshot status` does.
     private func content(of backup: Backup) throws -> SnapshotContent {
         _ = try backup.status()
@@ -126,7 +134,7 @@ final class BackupRun: BackupEnvironment {
                     createRevision: pair.createRevision,
                     modRevision: pair.modRevision,
                     valueHash: CRC32C.update(0, pair.value),
-                    isTemporary: pair.lease != 0 || prefixes.contains { pair.key.starts(with: $0) }
+                    lifetime: Self.lifetime(of: pair, churnPrefixes: prefixes)
                 )
                 keys[pair.key] = isDeletion ? nil : state
             }
