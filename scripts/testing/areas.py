@@ -36,6 +36,6 @@ def programs(folder: pathlib.Path) -> set[str]:
     """The programs that the tests in a folder start. `tern` starts the other two."""
     text = "".join(file.read_text(encoding="utf-8") for file in folder.rglob("*.swift"))
     named = set(re.findall(r'BuiltTool\.path\("(\w+)"\)', text))
-    if "tern" in named or re.search(r"BuiltTool\.tern\(|\bShell[(.]", text):
+    if "tern" in named or re.search(r"BuiltTool\.tern\(|\bShell[(.]|\$ tern up ", text):
         return PROGRAMS
     return named

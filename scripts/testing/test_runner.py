@@ -96,7 +96,8 @@ class AreaTests(unittest.TestCase):
         self.assertRaisesRegex(areas.UnknownArea, "did you mean Verdicts", areas.find, "verdict")
 
     def test_an_area_needs_only_its_programs(self):
-        for area, programs in (("Raft", set()), ("EtcdClient", {"ternd"}), ("Runs", areas.PROGRAMS)):
+        for area, programs in (("Raft", set()), ("EtcdClient", {"ternd"}), ("Runs", areas.PROGRAMS),
+                               ("Ternctl", areas.PROGRAMS)):
             self.assertEqual(areas.programs(areas.find(area)), programs)
 
     def test_the_manifest_keeps_only_the_dependencies(self):
