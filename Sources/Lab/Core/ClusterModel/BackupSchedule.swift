@@ -3,11 +3,16 @@ package struct BackupSchedule: Codable, Hashable, Sendable {
     package var period = Duration.seconds(3_600)
     /// The number of backups that are kept.
     package var keep = 24
+    /// The number of days of which one backup is kept besides; nil for none.
+    package var keepDaily: Int?
 
     package init() {}
 
     /// The time from the timer's start to its first backup, so that frequent reboots cannot prevent all.
     package var firstDelay: Duration { min(self.period, .seconds(60)) }
+
+    /// The age above which the newest backup is overdue.
+    package var ageMax: Duration { self.period * 3 }
 
     /// The time after which a backup is killed.
     package static let timeout = Duration.seconds(3_600)
@@ -17,7 +22,7 @@ extension ResolvedCluster {
     /// Whether the timer runs on this machine.
     ///
     /// Otherwise it runs on each of the other hosts.
-    package var backsUpLocally: Bool { self.original.members.allSatisfy(\.isLocal) }
+    package var backsUpLocally: Bool { self.members.allSatisfy(\.isLocal) }
 
     /// The directory of the snapshots and the metrics file, on the hosts of the timer.
     package var backupDirectory: String {

@@ -30,10 +30,17 @@ extension ResolvedCluster {
     /// Whether the members are run by units that the lab did not render.
     package var hasForeignUnits: Bool { self.members.contains { $0.unit != nil } }
 
-    /// Whether the data may matter to others: the cluster is installed, or stays on other hosts.
+    package var isOrWasInstalled: Bool { self.isInstalled ?? self.wasInstalled ?? false }
+
+    /// Whether the data may matter to others: the cluster is or was installed, or stays on other hosts.
     package var protectsData: Bool {
-        self.usesSystemd && self.runID == nil
-            && (self.isInstalled == true || self.members.contains { !$0.isLocal })
+        let isRemote = self.usesSystemd && self.members.contains { !$0.isLocal }
+        return self.runID == nil && (self.isOrWasInstalled || isRemote)
+    }
+
+    /// Whether the lab has rendered systemd units for it that outlast a run.
+    package var hasLastingUnits: Bool {
+        self.usesSystemd && self.runID == nil && !self.hasForeignUnits
     }
 
     /// Whether link faults are nftables rules on the hosts.

@@ -37,6 +37,8 @@ package struct PendingOperation: Codable, Hashable, Sendable {
     package var clusterVersion: String?
     /// The store that members are upgraded to.
     package var store: MemberStore?
+    /// True once another restore has begun to replace the prepared files, so that this one cannot resume.
+    package var isSuperseded: Bool?
 
     package init(_ fault: Fault, members: [String]) {
         self.fault = fault
@@ -93,8 +95,22 @@ extension ResolvedCluster {
     /// Changes the members, and remembers the original ones.
     package mutating func changeMembers(_ change: (inout [ResolvedMember]) -> Void) {
         let original = self.original.members
+        let known = self.members + (self.removedMembers ?? [])
         change(&self.members)
         self.originalMembers = self.members == original ? nil : original
+        guard self.hasLastingUnits else { return }
+        let removed = known.filter { !self.members.contains(where: $0.hasSameUnit) }
+        self.removedMembers = removed.isEmpty ? nil : removed
+    }
+
+    /// The members that must have no unit: those that were removed, and those that only the file has.
+    package var absentMembers: [ResolvedMember] {
+        var absent: [ResolvedMember] = []
+        for member in (self.removedMembers ?? []) + self.original.members
+        where !(self.members + absent).contains(where: member.hasSameUnit) {
+            absent.append(member)
+        }
+        return absent
     }
 
     package mutating func change(_ name: String, _ change: (inout ResolvedMember) -> Void) {
@@ -104,15 +120,13 @@ extension ResolvedCluster {
             }
         }
     }
+}
 
-    /// The member that a new one resembles, and whose host it shares.
-    ///
-    /// With several hosts, this is the first one of the host with the fewest members.
-    package var model: ResolvedMember {
-        if let first = self.serviceMembers?.first { return first }
-        guard self.members.contains(where: { !$0.isLocal }) else { return self.members[0] }
-        func load(_ member: ResolvedMember) -> Int { self.members.count { $0.host == member.host } }
-        return (self.members + self.original.members).min { load($0) < load($1) } ?? self.members[0]
+extension ResolvedMember {
+    /// The setting with which `ternd` reports another version than 3.6. An upgrade may add it.
+    package static let compatibilitySetting = "compat-version"
+
+    fileprivate func hasSameUnit(as other: ResolvedMember) -> Bool {
+        self.name == other.name && self.remoteHost == other.remoteHost
     }
-
 }

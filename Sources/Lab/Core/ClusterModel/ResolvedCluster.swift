@@ -25,14 +25,18 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var users: Automatic?
     /// The default of `systemd.openFilesMax`, which depends on the shell; older records lack it.
     package var openFilesCeiling: Int?
-    /// The members according to the cluster file; nil until an operation changes `members`.
+    /// The members according to the cluster file that was last applied; nil while they equal `members`.
     package var originalMembers: [ResolvedMember]?
+    /// The members that operations have removed. A host that was lost at the time still has their units.
+    package var removedMembers: [ResolvedMember]?
     /// The operation in progress, which `tern up` completes if the supervisor dies.
     package var pendingOperation: PendingOperation?
     /// The kind of systemd manager that runs the members; nil for the process launcher.
     package var launcher: Launcher?
     /// Whether the units stay on their hosts, so that the lab only attaches to them.
     package var isInstalled: Bool?
+    /// True after `tern units uninstall`, because the data matters as much as before.
+    package var wasInstalled: Bool?
     /// The suffix of the unit names of a run's temporary cluster under systemd.
     package var runID: String?
     /// Whether the stores' binaries are files of this machine that are copied to the other hosts.
@@ -59,6 +63,8 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var realCluster: RealCluster?
     package var container: Container?
     package var backups: BackupSchedule?
+    /// The `ternctl` of an installed timer on this machine, whichever copy of the lab looks at it later.
+    package var backupProgram: String?
     /// The system whose members follow those of the store.
     package var system: ReplicatedSystem?
 

@@ -31,6 +31,8 @@ package struct ClusterDown: Sendable {
         var hasData = true
         /// Whether `tern down -v` would delete the backups of a timer.
         var hasDeletableBackups = false
+        /// Whether it is a local cluster that was never installed.
+        var isDisposable = true
 
         init(name: String) {
             self.name = name
@@ -79,6 +81,7 @@ package struct ClusterDown: Sendable {
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
         var result = Result(name: name ?? "")
         result.hasData = !deletesData
+        result.isDisposable = !(cluster?.protectsData ?? false)
         result.hasDeletableBackups = cluster?.backups != nil && !self.keepsBackups
         if deletesData, cluster?.hasForeignUnits == true {
             throw ControlError(
@@ -95,9 +98,10 @@ package struct ClusterDown: Sendable {
         let units = try await self.units(
             of: cluster,
             ifNeeded: mayHaveUnits || deletesData,
+            advice: { _ in "retry later, or add --force to leave its member as it is" },
             &result
         )
-        if cluster?.isInstalled == true { try await self.stopInstalled(&result) }
+        if self.directory.isInstalled { try await self.stopInstalled(&result) }
         let supervision = self.directory.supervision()
         switch supervision {
         case .running(let record):
@@ -143,6 +147,7 @@ package struct ClusterDown: Sendable {
     private func units(
         of cluster: ResolvedCluster?,
         ifNeeded isNeeded: Bool,
+        advice: (_ lostHosts: [String]) -> String,
         _ result: inout Result
     ) async throws -> InstalledUnits? {
         guard let cluster, cluster.usesSystemd, isNeeded else { return nil }
@@ -150,8 +155,7 @@ package struct ClusterDown: Sendable {
         let lost = try await units.skipLostHosts(isForced: self.isForced)
         guard lost.isEmpty else {
             throw ControlError(
-                "cannot reach \(lost.joined(separator: ", ")), so nothing was changed; retry later, or"
-                    + " leave its member as it is with tern down \(cluster.name) --force"
+                "cannot reach \(lost.joined(separator: ", ")), so nothing was changed; \(advice(lost))"
             )
         }
         result.kept += units.skippedHosts.map { "everything on \($0), which cannot be reached" }
@@ -169,6 +173,8 @@ package struct ClusterDown: Sendable {
 
     private func stopInstalled(_ result: inout Result) async throws {
         let client = try await self.directory.runningClient()
+        let units = try await UnitStatus(of: self.directory)
+        try await client.noteLostHosts(of: units)
         // A full quota cannot be healed while members are down. The next start heals it.
         do { try await client.send(.heal(id: nil)) } catch let error as ControlError {
             if !Files.exists(self.directory.quotaAlarmPath) { throw error }
@@ -183,6 +189,11 @@ package struct ClusterDown: Sendable {
             try await client.send(.stop(members: [member.process.member]))
             result.add(.stopped, ["member \(member.process.member)"])
         }
+        for host in units.hosts where !host.isLost {
+            try await host.installer.stopUnits()
+            guard let backups = host.backups, backups.isTimerRunning else { continue }
+            result.add(.stopped, ["backup timer on \(host.installer.shell.name)"])
+        }
     }
 
     /// Removes an installed cluster's units and keeps its data; a cluster with its own units is only forgotten.
@@ -191,7 +202,12 @@ package struct ClusterDown: Sendable {
             throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
         }
         var result = Result(name: cluster.name)
-        let units = try await self.units(of: cluster, ifNeeded: !cluster.hasForeignUnits, &result)
+        let units = try await self.units(
+            of: cluster,
+            ifNeeded: !cluster.hasForeignUnits,
+            advice: { cluster.adviceForLoss(of: $0) },
+            &result
+        )
         try await self.detach()
         guard !cluster.hasForeignUnits else {
             try await self.deleteData(nil, keepsLogs: false, &result)
@@ -201,6 +217,7 @@ package struct ClusterDown: Sendable {
         }
         result.add(.removed, try await units?.remove() ?? [])
         cluster.isInstalled = nil
+        cluster.wasInstalled = true
         try self.directory.write(cluster, to: self.directory.clusterPath)
         try Files.remove(self.directory.consentPath)
         result.kept += InstalledUnits(cluster).remains + ["its state in \(self.directory.path)"]
@@ -315,6 +332,13 @@ package struct ClusterDown: Sendable {
         }
     }
 
+    /// Names the data that operations have moved aside, which only the user deletes; false if there is none.
+    private func keepOldData(in path: String, _ result: inout Result) throws -> Bool {
+        let old = try Files.list(path).filter { $0.contains(/\.old-\d+$/) }
+        result.kept += old.map { "old data in \(path)/\($0)" }
+        return !old.isEmpty
+    }
+
     /// Deletes what the lab made in a directory, in which there may be other things, too.
     private func deleteState(
         in directory: ClusterDirectory,
@@ -332,6 +356,7 @@ package struct ClusterDown: Sendable {
             {
                 continue
             }
+            if part == directory.dataPath, try self.keepOldData(in: part, &result) { continue }
             try self.catalog.owns(directory)
                 ? Files.remove(part) : directory.removeOwn(part, members: members)
         }

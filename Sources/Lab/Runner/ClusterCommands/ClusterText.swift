@@ -42,10 +42,10 @@ package enum ClusterText {
         return StoreName.text(names.joined(separator: ", "))
     }
 
-    /// The lines that precede everything else when there are two clusters, two leaders or no host names.
+    /// The lines that precede everything else, such as those about two leaders or failing backups.
     private static func warnings(_ status: ClusterStatus) -> String {
-        var warnings = status.conflicts ?? []
-        if let warning = status.backupWarning { warnings.append(warning) }
+        var warnings = (status.conflicts ?? []) + (status.unitWarnings ?? [])
+        warnings += (status.backupWarning ?? "").split(separator: "\n").map(String.init)
         if let hasNames = status.hasHostNames, !hasNames { warnings.append(HostNames.absence) }
         return warnings.map { "warning: \($0)\n" }.joined()
     }
@@ -83,12 +83,9 @@ package enum ClusterText {
                 ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
             }
             let files = result.hasDeletableBackups ? "data and backups" : "data"
-            let hint =
-                result.kept.isEmpty || !result.hasData
-                ? []
-                : [
-                    "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the \(files)"
-                ]
+            let deletion = "   or   tern down \(result.name) -v to delete the \(files)"
+            let next = "next:     tern up \(result.name)\(result.isDisposable ? deletion : "")"
+            let hint = result.kept.isEmpty || !result.hasData ? [] : [next]
             let heading = result.removed.isEmpty ? "is already down" : "is down"
             let lines = self.lines(of: result) + (unfinished ?? []) + hint
             return (["cluster \(result.name) \(heading)"] + lines).joined(separator: "\n")
@@ -174,6 +171,8 @@ package enum ClusterText {
         guard status.hasQuorums else { return nil }
         var cluster = status.reachability
         cluster.members.removeAll { status[$0]?.isRemoved == true }
+        // Whether a member on a lost host runs is unknown.
+        cluster.down.subtract(status.processes.filter { $0.hostProblem != nil }.map(\.member))
         let (running, voters) = (cluster.awake.count, cluster.members.count)
         if running * 2 <= voters {
             return

@@ -68,7 +68,9 @@ package struct ClusterUp: Sendable {
                 )
             }
             _ = try await directory.runningClient()
-            let status = try await self.join(directory)
+            try await self.resumeOperation(of: directory.cluster(), in: directory)
+            try await self.converge(directory)
+            let status = try await directory.fullStatus()
             return Self.result(status, wasUp: true, since: begun)
         }
         let status = try await self.start(in: directory)
@@ -98,8 +100,10 @@ package struct ClusterUp: Sendable {
         var needsUndo =
             (try? Files.list(directory.path).isEmpty) == true && self.catalog.owns(directory)
         do {
+            let previous = try directory.cluster()
+            let hasRealData = previous?.protectsData ?? false
             var (cluster, reservation) = try self.request.resolve(
-                previous: directory.cluster(),
+                previous: previous,
                 in: directory
             )
             defer { withExtendedLifetime(reservation) {} }
@@ -107,10 +111,11 @@ package struct ClusterUp: Sendable {
             hadData = hadData || cluster.localStorage.contains(where: Files.exists)
             hadData = hadData || cluster.localBackupStorage.contains(where: Files.exists)
             try cluster.checkIsLaunchable()
+            if self.request.installs { cluster.backupProgram = StoreBinary.ternctl }
             try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
-            let units = try await self.survey(&cluster)
+            let units = try await self.survey(&cluster, hasRealData: hasRealData)
             hadData = hadData || units.contains { $0.occupiedPath != nil }
-            try cluster.checkOwnership(of: units, recorded: directory.cluster())
+            try cluster.checkOwnership(of: units, recorded: previous)
             try await cluster.checkNewWALDirectories()
             try cluster.checkStorageIsUnshared(in: self.catalog)
             if units.contains(where: \.isActive) {
@@ -118,11 +123,18 @@ package struct ClusterUp: Sendable {
                 needsUndo = false
             } else {
                 try cluster.checkPortsAreFree(self.request.portOrigin)
-                needsUndo = true
+                // The advice of a failure, such as tern replace, needs the cluster to be up.
+                needsUndo = !(hasRealData && cluster.usesSystemd)
             }
-            let status = try await self.launch(cluster, in: directory, reservation, units)
-            if cluster.backups != nil { try await directory.client.send(.startBackups) }
-            return status
+            if let previous, hasRealData, previous.hasLastingUnits,
+                cluster.hasLastingUnits
+            {
+                let change = FileChange(old: previous, new: cluster)
+                try await change.check()
+                (try await change.leaveDroppedHosts() + change.notes).forEach(self.progress)
+            }
+            try await self.launch(cluster, in: directory, reservation, units)
+            return try await directory.fullStatus()
         } catch {
             if needsUndo {
                 await self.undo(directory, hadData: hadData, keepsLogs: !Task.isCancelled)
@@ -166,10 +178,27 @@ package struct ClusterUp: Sendable {
     }
 
     /// Checks the hosts of a cluster under systemd, and notes whether its units are installed there.
-    private func survey(_ cluster: inout ResolvedCluster) async throws -> [HostSurvey.Unit] {
+    private func survey(
+        _ cluster: inout ResolvedCluster,
+        hasRealData: Bool
+    ) async throws -> [HostSurvey.Unit] {
         if self.request.installs { try InstalledUnits(cluster).checkCanBeInstalled() }
         guard cluster.usesSystemd else { return [] }
-        let surveys = try await HostSurvey.all(of: cluster)
+        // Only the file can require a version. A package may have replaced the program of an upgrade.
+        var required = cluster
+        for (index, member) in cluster.members.enumerated()
+        where member.store != cluster.original[member.name]?.store {
+            required.members[index].store?.version = nil
+        }
+        var surveys = try await HostSurvey.all(of: required)
+        if hasRealData, self.request.installs, !surveys.lostHosts.isEmpty {
+            throw ControlError(
+                "cannot reach \(surveys.lostHosts.joined(separator: ", ")), so nothing was changed;"
+                    + " \(cluster.adviceForLoss(of: surveys.lostHosts))"
+            )
+        }
+        // The other members start, so that operations can take a lost host out.
+        if hasRealData { surveys.removeAll(where: \.isLost) }
         try surveys.checkAreReady(to: "starting cluster \(cluster.name)")
         cluster.version = cluster.version ?? surveys.storeVersion
         let units = surveys.flatMap(\.units)
@@ -189,15 +218,26 @@ package struct ClusterUp: Sendable {
         return units
     }
 
-    /// Starts what does not run of a cluster that has its supervisor.
-    private func join(_ directory: ClusterDirectory) async throws -> ClusterStatus {
-        let members = try await directory.client.status().processes
-        let down = members.filter { !$0.state.hasProcess }.map(\.member)
-        if !down.isEmpty { self.progress("starting \(down.joined(separator: ", "))") }
-        try await StartedMembers(members.map(\.member), of: directory.client)
-            .start(within: self.timeout, advice: Self.advice)
-            .forEach(self.progress)
-        return try await directory.client.status()
+    private func converge(_ directory: ClusterDirectory) async throws {
+        try await Convergence(
+            directory: directory,
+            timeout: self.timeout,
+            timeoutAdvice: Self.advice,
+            progress: self.progress
+        ).run()
+    }
+
+    private func resumeOperation(
+        of cluster: ResolvedCluster?,
+        in directory: ClusterDirectory
+    ) async throws {
+        guard let pending = cluster?.pendingOperation else { return }
+        let active = try await directory.client.status().activeFaults
+        guard !active.contains(where: { $0.fault == pending.fault }) else { return }
+        self.progress("resuming the interrupted operation: \(pending.fault)")
+        do { try await directory.client.send(.resume) } catch let error as ControlError {
+            self.progress("warning: \(error)")
+        }
     }
 
     private func launch(
@@ -205,23 +245,24 @@ package struct ClusterUp: Sendable {
         in directory: ClusterDirectory,
         _ reservation: PortReservation?,
         _ units: [HostSurvey.Unit]
-    ) async throws -> ClusterStatus {
+    ) async throws {
         for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
         for difference in cluster.differences { self.progress("note: \(difference.sentence)") }
         try self.catalog.register(cluster.name, at: directory)
-        if !Files.exists(directory.clusterPath) { try await cluster.seed(progress: self.progress) }
+        let previous = try directory.cluster()
+        if previous == nil { try await cluster.seed(progress: self.progress) }
         try directory.prepare(cluster, source: self.request.source)
+        if previous == nil, cluster.protectsData {
+            try Files.writeAtomically([], to: directory.firstStartPath)
+        }
         let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
         if self.request.installs, !cluster.hasForeignUnits {
-            try await InstalledUnits(cluster).install(from: directory)
+            try await InstalledUnits(cluster).install(from: directory, over: previous)
             self.progress(
                 "installed the units, which start at boot until tern units uninstall \(cluster.name)"
             )
-            if units.contains(where: \.isActive) {
-                self.progress("running members keep their old settings until tern restart")
-            }
         }
         self.progress(
             "\(isRunning ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
@@ -236,16 +277,11 @@ package struct ClusterUp: Sendable {
             executable: self.request.executable
         )
         defer { withExtendedLifetime(supervisor) {} }
-        if let pending = cluster.pendingOperation {
-            self.progress("resuming the interrupted operation: \(pending.fault)")
-            do { try await directory.client.send(.resume) } catch let error as ControlError {
-                self.progress("warning: \(error)")
-            }
-        }
-        if cluster.isInstalled == true {
-            let status = try await self.join(directory)
+        try await self.resumeOperation(of: cluster, in: directory)
+        if cluster.protectsData, cluster.usesSystemd {
+            try await self.converge(directory)
             try await self.healQuotaAlarm(in: directory)
-            return status
+            return
         }
         try await self.healQuotaAlarm(in: directory)
         try await ClusterReadiness(client: directory.client)
@@ -254,7 +290,11 @@ package struct ClusterUp: Sendable {
                 advice: Self.advice
             )
         if cluster.container != nil { try await directory.client.send(.enforceContainers) }
-        return try await directory.client.status()
+        if cluster.hasLastingUnits {
+            try await self.converge(directory)
+        } else if cluster.backups != nil {
+            try await directory.client.send(.startBackups)
+        }
     }
 
     private func undo(_ directory: ClusterDirectory, hadData: Bool, keepsLogs: Bool) async {

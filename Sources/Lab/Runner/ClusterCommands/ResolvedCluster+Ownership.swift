@@ -32,7 +32,7 @@ extension ResolvedCluster {
                 let path = self.localStorage.first(where: other.localStorage.contains)
             else { continue }
             throw ControlError(
-                "\(path) belongs to cluster \(name); choose another directory, or delete that cluster with tern down \(name) -v",
+                "\(path) belongs to cluster \(name); choose another directory",
                 exitCode: 64
             )
         }

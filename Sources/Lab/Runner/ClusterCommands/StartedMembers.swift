@@ -27,7 +27,9 @@ package struct StartedMembers: Sendable {
     }
 
     /// Stops and starts them one after the other, each when the one before it serves.
-    package func restart() async throws -> [String] {
+    package func restart(
+        within limit: Duration = ClusterReadiness.usualLimit
+    ) async throws -> [String] {
         // All are known before any is touched.
         let known = try await self.client.status().processes.map(\.member)
         if let unknown = self.names.first(where: { !known.contains($0) }) {
@@ -36,7 +38,7 @@ package struct StartedMembers: Sendable {
         var notes: [String] = []
         for name in self.names {
             try await self.client.send(.restart(members: [name]))
-            notes += try await self.serve([name])
+            notes += try await self.serve([name], within: limit)
         }
         return notes
     }

@@ -5,6 +5,15 @@ import TerminalText
 
 /// `tern status --watch`: follows a cluster until it is down or the task is cancelled.
 package struct StatusWatch: Sendable {
+    private actor LatestUnits {
+        private var units: UnitStatus
+
+        init(_ units: UnitStatus) { self.units = units }
+
+        func replace(with units: UnitStatus) { self.units = units }
+        func added(to status: ClusterStatus) -> ClusterStatus { self.units.added(to: status) }
+    }
+
     private static let eventsMax = 12
 
     private let directory: ClusterDirectory
@@ -22,7 +31,9 @@ package struct StatusWatch: Sendable {
     package func redraw(isVerbose: Bool, write: (String) -> Void) async throws -> String {
         let client = try await self.directory.runningClient()
         var shown = ""
-        while let status = try? await client.status() {
+        let units = try await self.followUnits()
+        defer { units.task.cancel() }
+        while let status = try? await units.latest.added(to: client.status()) {
             let frame = self.frame(ClusterText.status(status, isVerbose: isVerbose))
             // Each line erases its own rest, so the screen does not flicker.
             if frame != shown {
@@ -45,13 +56,28 @@ package struct StatusWatch: Sendable {
         let events = client.events()
         let keepAlive = client.keepAlive()
         defer { keepAlive.cancel() }
-        try report(nil, try await client.status())
+        let units = try await self.followUnits()
+        defer { units.task.cancel() }
+        try report(nil, try await units.latest.added(to: client.status()))
         var iterator = events.makeAsyncIterator()
         while let event = try? await iterator.next() {
-            try report(SupervisorJournal.stamped(event.sentence), try? await client.status())
+            let status = try? await units.latest.added(to: client.status())
+            try report(SupervisorJournal.stamped(event.sentence), status)
         }
         try Task.checkCancellation()
         return await self.directory.awaitSupervisorEnd()
+    }
+
+    /// Reads the hosts in the background, because a lost one takes seconds.
+    private func followUnits() async throws -> (latest: LatestUnits, task: Task<Void, any Error>) {
+        let latest = LatestUnits(try await UnitStatus(of: self.directory))
+        let task = Task<Void, any Error> {
+            while true {
+                try await Task.sleep(for: .seconds(5))
+                await latest.replace(with: try await UnitStatus(of: self.directory))
+            }
+        }
+        return (latest, task)
     }
 
     /// As much as fits the screen; a frame that scrolled could not be overwritten.

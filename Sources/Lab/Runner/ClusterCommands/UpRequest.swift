@@ -53,9 +53,12 @@ package struct UpRequest: Sendable {
             return
         }
         guard case .spec(let spec) = self.definition else {
+            guard let cluster = try self.directory(in: catalog).cluster() else { return }
+            let stores = cluster.stores + cluster.original.stores
+            if stores.contains(where: store.includes) { return }
             throw ControlError(
-                "cannot change the store of cluster \(self.source); use --store with a cluster"
-                    + " file, or first delete the cluster with tern down \(self.source) -v",
+                "cluster \(self.source) runs on \(ClusterText.stores(cluster.stores)); omit --store, or"
+                    + " \(cluster.upgradeAdvice(to: store))",
                 exitCode: 64
             )
         }
@@ -178,10 +181,11 @@ package struct UpRequest: Sendable {
     }
 
     /// Sets the contents of a new cluster.
-    package mutating func start(with data: InitialData) throws {
+    package mutating func start(with data: InitialData, in catalog: ClusterCatalog) throws {
         guard case .spec(let spec) = self.definition else {
+            if try self.directory(in: catalog).cluster()?.data?.argument == data.argument { return }
             throw ControlError(
-                "cluster \(self.source) already has data; delete it with tern down \(self.source) -v, or use tern restore",
+                "cluster \(self.source) already has data; omit --data, or replace the data with tern restore",
                 exitCode: 64
             )
         }
@@ -194,9 +198,10 @@ package struct UpRequest: Sendable {
     package mutating func choose(_ launcher: Launcher?, in catalog: ClusterCatalog) throws {
         let directory = try self.directory(in: catalog)
         let previous = try? directory.cluster()
-        let isKept = previous?.isInstalled == true || directory.isSupervised
+        let hasInstalledData = previous?.isOrWasInstalled ?? false
+        let isKept = hasInstalledData || directory.isSupervised
         let isFixed =
-            if case .known = self.definition { true } else { previous?.isInstalled == true }
+            if case .known = self.definition { true } else { hasInstalledData }
         if isFixed, let previous, let links = self.links, links != previous.links {
             throw ControlError(
                 "cluster \(previous.name) has links: \(previous.links.rawValue); use --links with a cluster file and another --name",
@@ -214,9 +219,18 @@ package struct UpRequest: Sendable {
         }
         let fallback = isKept ? previous?.launcher : nil
         let chosen = launcher ?? spec.launcher ?? fallback ?? (self.installs ? .systemd : nil)
+        if self.installs, directory.isInstalled, let installed = previous?.launcher,
+            chosen != installed
+        {
+            throw ControlError(
+                "cluster \(spec.name) is installed with the launcher \(installed.rawValue); keep it, or"
+                    + " first run tern units uninstall \(spec.name)",
+                exitCode: 64
+            )
+        }
         self.definition = .spec(spec.launched(by: chosen))
         // The proxies end with the supervisor, and installed members must work without it.
-        if self.installs || previous?.isInstalled == true { self.links = .direct }
+        if self.installs || hasInstalledData { self.links = .direct }
     }
 
     /// Where the ports come from when the cluster has data; without its file, from the data.
@@ -232,7 +246,7 @@ package struct UpRequest: Sendable {
         let home = [directory, catalog.directory(of: spec.name)].first {
             $0.isSupervised || $0.isInstalled
         }
-        guard let home, let running = try home.cluster()?.original else { return }
+        guard let home, let running = try home.cluster() else { return }
         // The catalog's link leads to a state directory that the file does not name.
         let isInPlace = home == directory && (spec.stateDirectory != nil || catalog.owns(home))
         let options = ResolutionOptions(
@@ -242,19 +256,19 @@ package struct UpRequest: Sendable {
         guard let difference = try spec.difference(from: running, options) else { return }
         guard running.isInstalled != true || running.hasForeignUnits else {
             throw ControlError(
-                "cluster \(running.name) is installed \(difference.phrase); compare with tern units"
-                    + " diff, and apply the file with tern units install",
+                "cluster \(running.name) is installed \(difference.phrase); apply the file with"
+                    + " tern units install \(ShellWord.quoted(self.source)), or start it unchanged with tern up \(running.name)",
                 exitCode: 64
             )
         }
-        let down =
-            running.hasForeignUnits
-            ? "tern units uninstall \(running.name)" : "tern down \(running.name)"
         let advice =
-            running.hasForeignUnits
-            ? "forget it first with \(down)"
-            : difference.fitsData
-                ? "stop it first with \(down)" : "stop it and delete its data first with \(down) -v"
+            if running.hasForeignUnits {
+                "forget it first with tern units uninstall \(running.name)"
+            } else if difference.fitsData {
+                "stop it first with tern down \(running.name)"
+            } else {
+                "change it with operations such as tern add and tern upgrade"
+            }
         throw ControlError(
             "cluster \(running.name) is already up, \(difference.phrase); \(advice), or start the"
                 + " new cluster with a different --name",
@@ -268,7 +282,7 @@ package struct UpRequest: Sendable {
             other != spec.name
         else { return }
         throw ControlError(
-            "\(directory.path) belongs to cluster \(other); choose another stateDirectory, or delete that cluster with tern down \(other) -v",
+            "\(directory.path) belongs to cluster \(other); choose another stateDirectory, or use that name",
             exitCode: 64
         )
     }
@@ -309,27 +323,15 @@ package struct UpRequest: Sendable {
                 links: self.links,
                 previous: previous
             )
-            if let previous, previous.isChanged {
-                return (try Self.resuming(previous, as: spec, options), nil)
-            }
             options.reservation = try spec.reservePorts(options)
             return (try spec.resolve(options), options.reservation)
         }
     }
+}
 
-    /// A cluster that operations have changed, provided that its file still describes its origin.
-    private static func resuming(
-        _ cluster: ResolvedCluster,
-        as spec: ClusterSpec,
-        _ options: ResolutionOptions
-    ) throws -> ResolvedCluster {
-        guard let difference = try spec.difference(from: cluster.original, options) else {
-            return cluster
-        }
-        throw ControlError(
-            "cluster \(cluster.name) was created \(difference.phrase), and its members have changed since;"
-                + " use its original file, or delete it with tern down \(cluster.name) -v",
-            exitCode: 64
-        )
+extension StoreChoice {
+    fileprivate func includes(_ store: MemberStore) -> Bool {
+        guard let wanted = self.version else { return self.kind == store.kind }
+        return self.kind == store.kind && "\(store.version ?? "").".hasPrefix("\(wanted).")
     }
 }

@@ -47,7 +47,8 @@ package struct HostSurvey: Sendable {
         self.cluster = cluster
         self.shell = shell
         do {
-            let script = Self.script(members, of: cluster)
+            let backups = UnitInstaller(cluster, on: shell).backupObstacleScript
+            let script = Self.script(members, of: cluster) + "\n(\(backups)) | sed 's/^/backups=/'"
             for line in try await shell.run(script, for: "connecting").split(separator: "\n") {
                 let parts = line.split(separator: "=", maxSplits: 1)
                 if parts.count == 2 { self.facts[String(parts[0])] = String(parts[1]) }
@@ -99,6 +100,9 @@ package struct HostSurvey: Sendable {
         }
         return ([general] + own).joined(separator: "\n")
     }
+
+    /// Whether it is another machine, and could not be examined.
+    package var isLost: Bool { self.failure != nil && self.shell.host != nil }
 
     /// Whether a supervisor of the cluster is connected to the host.
     package var isLeased: Bool { self.facts["lease"] != nil }
@@ -159,6 +163,7 @@ package struct HostSurvey: Sendable {
         }) {
             return self.finding("programs", .fail, "\(missing) is missing", "install it")
         }
+        if let obstacle = self.facts["backups"] { return self.finding("backups", .fail, obstacle) }
         if self.shell.host != nil,
             let missing = ["nft", "ip", "bash"].first(where: { self.facts[$0] == nil })
         {
@@ -261,6 +266,9 @@ package struct HostSurvey: Sendable {
 }
 
 extension [HostSurvey] {
+    /// The other machines that could not be examined.
+    package var lostHosts: [String] { self.filter(\.isLost).compactMap(\.shell.host) }
+
     /// Throws the first failure as one sentence.
     package func checkAreReady(to operation: String) throws(ClustersError) {
         guard let failure = self.flatMap(\.findings).first(where: { $0.outcome == .fail }) else {

@@ -87,7 +87,7 @@ extension YAMLShape {
         case .number(let range):
             "a number \(Self.span(range.lowerBound, range.upperBound, range.upperBound == .infinity))"
         case .boolean: "true or false"
-        case .duration: "a duration such as 500ms, 2s or 1m30s"
+        case .duration: "a duration such as 500ms, 1m30s or 24h"
         case .bytes: "a size such as 64MiB or 10kB, or a number of bytes"
         case .scalar: "a single value"
         case .list: "a list"

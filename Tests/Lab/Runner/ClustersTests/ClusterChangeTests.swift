@@ -57,15 +57,15 @@ import Testing
         #expect(try self.problems(text, previous: before) == [])
         #expect(
             try self.problems("members: 5", previous: before) == [
-                "f:4:10: cluster lab has data of n1, n2, n3; delete its data with tern down lab -v,"
-                    + " or use another name"
+                "f:4:10: cluster lab has data of n1, n2, n3; list these members and change them with"
+                    + " tern add and tern remove, or use another name"
             ]
         )
         #expect(
             try self.problems("members: 3\nports: {client: 24001, peer: 24021}\n", previous: before)
                 == [
                     "f:5:1: n1 of cluster lab has data for http://127.0.0.1:24011, not for"
-                        + " http://127.0.0.1:24021; delete its data with tern down lab -v, or use another"
+                        + " http://127.0.0.1:24021; describe it as tern config lab does, or use another"
                         + " name"
                 ]
         )
@@ -84,8 +84,8 @@ import Testing
         try Files.makeDirectories(withoutData.members[0].dataDirectory)
         let told = #expect(throws: YAMLError.self) { try spec.running(.tern).resolve(later) }
         let sentence =
-            "cluster lab has data of etcd, and would run on tern; give --store etcd, delete its data with tern down lab"
-            + " -v, or use another name"
+            "cluster lab has data of etcd, and would run on tern; give --store etcd, or change the"
+            + " running cluster with tern upgrade @all --store tern -c lab"
         // What the command line says stands nowhere in the file.
         #expect(told?.description == sentence)
         let other = try ClusterSpec(

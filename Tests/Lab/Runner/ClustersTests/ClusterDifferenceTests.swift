@@ -47,6 +47,7 @@ import Testing
         changes["dependencies"] = "dependencies: [{name: db, command: [sleep, 1]}]"
         changes["data"] = "data: 1MB"
         changes["backups.every"] = "backups: {every: 7s}"
+        changes["backups.keepDaily"] = "backups: {keepDaily: 7}"
         changes["backups.keep"] = "backups: {keep: 7}"
         changes["zones"] = "zones: {names: [a]}"
         changes["realCluster"] = "realCluster: {servesKubernetes: true}"

@@ -59,8 +59,7 @@ import Testing
         let allotted = #expect(throws: ClustersError.self) { try cluster.checkPortsAreFree(.data) }
         #expect(
             allotted?.description.hasSuffix(
-                "; lab used that port before, and its data is bound to it: stop that process, or"
-                    + " delete the data with tern down lab -v and start again"
+                "; lab used that port before, and its data is bound to it: stop that process and start again"
             ) == true
         )
         let auto = "{apiVersion: tern/v1, kind: Cluster, name: lab, members: 1, ports: auto}"

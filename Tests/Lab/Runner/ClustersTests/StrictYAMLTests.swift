@@ -57,8 +57,8 @@ import Testing
         ("count: \"1\"", ["f:1:8: expected an integer from 1 to 9, found \"1\""]),
         ("share: 2", ["f:1:8: expected a number from 0.0 to 1.0, found the number 2"]),
         ("loud: yes", ["f:1:7: expected true or false, found \"yes\""]),
-        ("wait: 5", ["f:1:7: expected a duration such as 500ms, 2s or 1m30s, found the number 5"]),
-        ("wait: 5 s", ["f:1:7: expected a duration such as 500ms, 2s or 1m30s, found \"5 s\""]),
+        ("wait: 5", ["f:1:7: expected a duration such as 500ms, 1m30s or 24h, found the number 5"]),
+        ("wait: 5 s", ["f:1:7: expected a duration such as 500ms, 1m30s or 24h, found \"5 s\""]),
         (
             "size: 64Mb",
             ["f:1:7: expected a size such as 64MiB or 10kB, or a number of bytes, found \"64Mb\""]

@@ -500,8 +500,8 @@ import Testing
             )
             #expect(
                 size.errors.hasSuffix(
-                    ", not with 3 members of etcd; stop it and delete its data first with tern down one"
-                        + " -v, or start the new cluster with a different --name\n"
+                    ", not with 3 members of etcd; change it with operations such as tern add and"
+                        + " tern upgrade, or start the new cluster with a different --name\n"
                 )
             )
             let store = try await shell.tern("up", "--nodes", "1", "--store", "tern")
@@ -513,8 +513,8 @@ import Testing
             #expect(data.status == 64)
             #expect(
                 data.errors
-                    == "tern: cluster one has data of etcd, and would run on tern; give --store etcd, delete its"
-                    + " data with tern down one -v, or use another name\n"
+                    == "tern: cluster one has data of etcd, and would run on tern; give --store etcd, or change"
+                    + " the running cluster with tern upgrade @all --store tern -c one\n"
             )
             let odd = try await shell.tern("up", "--nodes", "3", "--name", "one")
             #expect(odd.status == 64)
@@ -524,6 +524,8 @@ import Testing
             #expect(try await shell.tern("up", "--store", "tern").status == 0)
             let plain = try shell.json(await shell.tern("up", "-o", "json"))
             #expect(plain["wasUp"] as? Bool == true)
+            #expect(try await shell.tern("up", "three", "--store", "tern").status == 0)
+            #expect(try await shell.tern("up", "three", "--store", "etcd").status == 64)
             #expect(try await shell.tern("down").status == 0)
             let again = try shell.json(await shell.tern("up", "three", "-o", "json"))
             #expect((again["status"] as? [String: Any])?["storeKind"] as? String == "tern")

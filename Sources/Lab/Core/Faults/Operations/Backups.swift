@@ -36,6 +36,10 @@ extension FaultKind {
                 name: "mark-compacted",
                 help: "Mark the raised revision as compacted, which ends the clients' watches."
             ),
+            FaultOption(
+                name: "force",
+                help: "Remove the members whose hosts cannot be reached, and restore the others."
+            ),
         ],
         traits: [.restartsMembers, .discardsData, .swapsFiles, .startsEpoch],
         buttons: [
@@ -51,6 +55,7 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         let marksCompacted = words.flag("--mark-compacted")
+        let isForced = words.flag("--force")
         var bump: Int64 = 0
         if let text = try words.option("--bump-revision", "a number") {
             bump = try words.revision(text)
@@ -58,7 +63,8 @@ extension FaultKind {
         guard marksCompacted == (bump > 0) else {
             throw words.error("--bump-revision and --mark-compacted require each other")
         }
-        return Fault(.restore, .restore(file: try words.word("a file"), bump: bump))
+        let file = try words.word("a file")
+        return Fault(.restore, .restore(file: file, bump: bump), isForced: isForced)
     } draw: { drawing in
         guard drawing.roster.backups.contains(nemesisBackup), drawing.roster.isOnOneRelease else {
             return nil

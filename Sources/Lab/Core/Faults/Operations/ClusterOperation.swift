@@ -74,7 +74,7 @@ extension Fault {
             ? self : self.mappingPaths { String($0.split(separator: "/").last ?? "backup.db") }
     }
 
-    /// Whether it is an operation that proceeds although it loses the quorum.
+    /// Whether it is an operation that proceeds although it loses the quorum, or a restore that drops lost hosts.
     public var isForced: Bool { (self.rules as? OperationFault)?.isForced ?? false }
 
     /// The same fault with other arguments for its operation; any other fault is returned unchanged.

@@ -31,7 +31,8 @@ package enum ClusterDescription {
     )
     static let hostForm = YAMLText(
         "a host name or address",
-        pattern: "[A-Za-z0-9:][A-Za-z0-9.:_-]*"
+        pattern: "[A-Za-z0-9:][A-Za-z0-9.:_-]*",
+        rule: "letters, digits and . : _ -; a user for ssh belongs in ~/.ssh/config"
     )
     static let urlForm = YAMLText(
         "a URL",

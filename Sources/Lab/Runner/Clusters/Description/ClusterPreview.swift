@@ -45,7 +45,7 @@ package struct ClusterPreview: Sendable {
         var options = ResolutionOptions(links: links, needsBinary: needsPrograms)
         let directory = spec.effectiveStateDirectory(options)
         options.previous = try ResolvedCluster.recorded(in: directory)
-        if let installed = options.previous, installed.isInstalled == true {
+        if let installed = options.previous, installed.isOrWasInstalled {
             spec = spec.launched(by: spec.launcher ?? installed.launcher)
             options.links = links ?? .direct
         }

@@ -30,6 +30,13 @@ extension BackupSchedule {
             read: { $0.keep = $1.integer ?? $0.keep },
             write: { .integer($0.keep) }
         )
+        keys.add(
+            "keepDaily",
+            .integer(0...10_000),
+            "The number of days of which one backup is kept besides. Default: 0.",
+            read: { $0.keepDaily = $1.integer == 0 ? nil : $1.integer },
+            write: { $0.keepDaily.map { .integer($0) } }
+        )
     }
 }
 

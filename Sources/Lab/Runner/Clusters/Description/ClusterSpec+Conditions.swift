@@ -91,7 +91,7 @@ extension ClusterSpec {
         if let previous {
             return previous.data == data
                 ? nil
-                : "cluster \(cluster.name) already has data; delete it with tern down \(cluster.name) -v, or use tern restore"
+                : "cluster \(cluster.name) already has data; use another name, or replace the data with tern restore"
         }
         guard cluster.members.allSatisfy(\.isLocal), !cluster.hasForeignUnits,
             cluster.storeKind.has(.likeEtcd), cluster.initialState == .new,

@@ -4,47 +4,66 @@ import ClusterModel
 import Platform
 
 extension ClusterSpec {
-    /// How the file departs from the cluster whose data is still there.
+    /// The first change that the file asks for and the cluster's data does not allow.
     ///
     /// A store takes its members and their URLs from its data, whatever its flags say, so a cluster
     /// started with other ones would not find itself.
-    func departures(of cluster: ResolvedCluster, _ previous: ResolvedCluster?) -> [YAMLProblem] {
-        guard let previous else { return [] }
-        let advice = "delete its data with tern down \(cluster.name) -v, or use another name"
+    func departure(of cluster: ResolvedCluster, from previous: ResolvedCluster) -> YAMLProblem? {
+        let name = cluster.name
         let holdsData = previous.launchedMembers.contains {
             !$0.isLocal || Files.exists($0.dataDirectory)
         }
-        guard cluster.storeKind == previous.storeKind || !holdsData else {
+        for (now, before) in zip(cluster.members, previous.members) where holdsData {
+            let (new, old) = (cluster.store(of: now).kind, previous.store(of: before).kind)
+            guard new != old else { continue }
             let message =
-                "cluster \(cluster.name) has data of \(previous.storeKind.rawValue), and would run on"
-                + " \(cluster.storeKind.rawValue); give --store \(previous.storeKind.rawValue), \(advice)"
-            return [YAMLProblem(self.positions["store.kind"] ?? .none(in: self.file), message)]
+                "cluster \(name) has data of \(old.rawValue), and would run on \(new.rawValue);"
+                + " give --store \(old.rawValue), or \(previous.upgradeAdvice(to: StoreChoice(new)))"
+            return YAMLProblem(self.positions["store.kind"] ?? .none(in: self.file), message)
         }
         if holdsData, previous.users != nil, cluster.users == nil {
-            let message =
-                "cluster \(cluster.name) has data with authentication enabled; keep users: auto, or"
-                + " \(advice)"
-            return [YAMLProblem(.none(in: self.file), message)]
+            let message = "cluster \(name) has data with authentication enabled; keep users: auto"
+            return YAMLProblem(.none(in: self.file), message)
         }
         if (cluster.links == .netns) != (previous.links == .netns) {
             let message =
-                "cluster \(cluster.name) has data for the addresses of links: \(previous.links.rawValue); \(advice)"
-            return [YAMLProblem(self.positions["links"] ?? .none(in: self.file), message)]
+                "cluster \(name) has data for the addresses of links: \(previous.links.rawValue);"
+                + " keep them, or use another name"
+            return YAMLProblem(self.positions["links"] ?? .none(in: self.file), message)
         }
-        let names = previous.members.map(\.name)
-        guard cluster.members.map(\.name) == names else {
+        // The file of an installed cluster may describe a member on a new host before tern add creates it.
+        let sharesMember = self.members.contains { previous[$0.name] != nil }
+        guard self.hasKnownMembers(of: previous) || previous.protectsData && sharesMember else {
+            let names = previous.members.map(\.name).joined(separator: ", ")
             let message =
-                "cluster \(cluster.name) has data of \(names.joined(separator: ", ")); \(advice)"
-            return [self.problem("members", message)]
+                "cluster \(name) has data of \(names); list these members and change them with"
+                + " tern add and tern remove, or use another name"
+            return self.problem("members", message)
+        }
+        if cluster.links != previous.links,
+            let added = cluster.members.first(where: { cluster.original[$0.name] == nil })
+        {
+            return self.problem(
+                "members",
+                "list \(added.name) too, because other links change its ports"
+            )
         }
         let moved = zip(cluster.members, previous.members).first { now, before in
             now.advertisePeerURL != before.advertisePeerURL
         }
-        guard let (now, before) = moved else { return [] }
+        guard let (now, before) = moved else { return nil }
         let message =
-            "\(now.name) of cluster \(cluster.name) has data for \(before.advertisePeerURL), not for"
-            + " \(now.advertisePeerURL); \(advice)"
-        let place = self.positions["ports"] == nil ? "members" : "ports"
-        return [self.problem(place, message)]
+            "\(now.name) of cluster \(name) has data for \(before.advertisePeerURL), not for"
+            + " \(now.advertisePeerURL); describe it as tern config \(name) does, or use another name"
+        return self.problem(self.positions["ports"] == nil ? "members" : "ports", message)
+    }
+
+    /// Whether operations explain every difference between the file's members and the cluster's.
+    func hasKnownMembers(of cluster: ResolvedCluster) -> Bool {
+        let names = Set(self.members.map(\.name))
+        let current = Set(cluster.members.map(\.name))
+        let lastApplied = Set(cluster.original.members.map(\.name))
+        return names.isSubset(of: current.union(lastApplied))
+            && names.isSuperset(of: current.intersection(lastApplied))
     }
 }

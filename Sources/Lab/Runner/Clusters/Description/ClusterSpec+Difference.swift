@@ -20,8 +20,8 @@ extension ClusterSpec {
     ) throws -> Difference? {
         let wanted = ClusterSpec.size(self.members.count, self.store.kind, nil)
         let names = running.members.map(\.name)
-        guard self.members.map(\.name) == names,
-            self.store.kind == running.storeKind || !self.hasStore
+        let kinds = [running.storeKind] + running.stores.map(\.kind)
+        guard self.hasKnownMembers(of: running), kinds.contains(self.store.kind) || !self.hasStore
         else {
             let real = ClusterSpec.size(names.count, running.storeKind, running.version)
             return Difference(phrase: "with \(real), not with \(wanted)", fitsData: false)
@@ -60,7 +60,24 @@ extension ClusterSpec {
         asked.diskInterception = running.diskInterception
         if asked.version == nil { asked.binary = running.binary }
         if self.store.version == nil { asked.version = running.version }
+        if running.isChanged { Self.adoptHistory(of: running, in: &asked) }
+        asked.removedMembers = running.removedMembers
         return asked
+    }
+
+    /// A file that has caught up with the operations asks for nothing new.
+    private static func adoptHistory(of running: ResolvedCluster, in asked: inout ResolvedCluster) {
+        asked.originalMembers = running.originalMembers
+        let hasSamePrograms = zip(asked.members, running.members).allSatisfy {
+            asked.store(of: $0).binary == running.store(of: $1).binary
+        }
+        guard hasSamePrograms else { return }
+        asked.storeKind = running.storeKind
+        asked.binary = running.binary
+        asked.version = running.version
+        for index in asked.members.indices {
+            asked.members[index].store = running.members[index].store
+        }
     }
 
     /// The file's keys for the fields that are named otherwise.

@@ -53,6 +53,16 @@ extension ClusterSpec {
     package func resolve(
         _ options: ResolutionOptions = ResolutionOptions()
     ) throws -> ResolvedCluster {
+        if let current = options.previous { return try self.resolve(over: current, options) }
+        let (cluster, problems) = try self.resolveAlone(options)
+        guard problems.isEmpty else { throw YAMLError(problems) }
+        return cluster
+    }
+
+    /// The cluster as the file describes it, without the changes of any operation.
+    func resolveAlone(
+        _ options: ResolutionOptions
+    ) throws -> (cluster: ResolvedCluster, problems: [YAMLProblem]) {
         let links = self.effectiveLinks(options)
         let stateDirectory = self.effectiveStateDirectory(options)
         let system = try self.placedSystem(options)
@@ -102,8 +112,7 @@ extension ClusterSpec {
         self.place(&cluster, options)
         self.addConditions(to: &cluster, options)
         cluster.kubernetes = self.controlPlane(ports: ports, options)
-        var problems =
-            self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
+        var problems = self.contradictions(in: cluster)
         problems +=
             self.unwritablePaths(of: cluster) + self.profileProblems(in: cluster)
             + self.dependencyProblems(in: cluster) + self.controlPlaneProblems(in: cluster)
@@ -114,8 +123,7 @@ extension ClusterSpec {
         if binary.isHere, cluster.storeKind.has(.likeEtcd) {
             problems += try self.checkFlags(of: &cluster)
         }
-        guard problems.isEmpty else { throw YAMLError(problems) }
-        return cluster
+        return (cluster, problems)
     }
 
     /// A unit names its working directory as the rest of a line, where nothing can be escaped.
@@ -285,7 +293,9 @@ extension ClusterSpec {
         let isLocal = self.isLocal(member, options)
         let urls = ports.urls(of: index)
         let derived =
-            isLocal ? "\(stateDirectory)/data/\(member.name)" : self.remoteDataDirectory(of: member)
+            isLocal
+            ? "\(stateDirectory)/data/\(member.name)"
+            : self.remoteDataDirectory(of: member, options)
         let data = member.dataDirectory.map { StoreBinary.absolute($0, in: self.directory) }
         // etcd refuses a setting in both forms, so the member's form replaces the store's.
         let own: Set<String> =
@@ -331,7 +341,14 @@ extension ClusterSpec {
     }
 
     /// Where etcd's packages keep data, divided only when a host has several members.
-    private func remoteDataDirectory(of member: MemberSpec) -> String {
+    ///
+    /// A member keeps its directory when its host gains or loses a neighbour.
+    private func remoteDataDirectory(of member: MemberSpec, _ options: ResolutionOptions) -> String
+    {
+        if let known = options.previous?[member.name], !known.isLocal { return known.dataDirectory }
+        // The directory of a new member must not lie inside that of an older one.
+        let hosts = (options.previous?.members ?? []).map(\.host)
+        if hosts.contains(member.effectiveHost) { return "/var/lib/etcd-\(member.name)" }
         let neighbours = self.members.count { $0.effectiveHost == member.effectiveHost }
         return neighbours == 1 ? "/var/lib/etcd" : "/var/lib/etcd/\(member.name)"
     }

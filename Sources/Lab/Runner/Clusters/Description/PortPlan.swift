@@ -5,7 +5,8 @@ import ClusterModel
 ///
 /// A URL that the file writes wins; then a port that it writes; then the cluster's base ports,
 /// counted up per address; then what the member had when its data was written; then, for members of
-/// this machine, reserved ports; and for other hosts etcd's own 2379 and 2380, counted up by two.
+/// this machine, reserved ports; and for other hosts etcd's own 2379 and 2380, counted up by two,
+/// or the ports above those of the members that the host has already.
 struct PortPlan {
     struct URLs {
         var listenClient: MemberURL
@@ -131,7 +132,12 @@ struct PortPlan {
             return (isClient ? previous.advertiseClientURL : previous.advertisePeerURL).port
         }
         if !self.spec.isLocal(member, self.options) {
-            return (isClient ? 2379 : 2380) + 2 * place
+            let used = (self.options.previous?.members ?? []).filter {
+                $0.host == member.effectiveHost
+            }
+            .flatMap(\.listenPorts)
+            let first = used.max().map { $0 + 1 } ?? 2379
+            return first + 2 * place + (isClient ? 0 : 1)
         }
         // Unproxied, a listening URL that was written is also the best guess at what to advertise.
         if self.links == .direct {

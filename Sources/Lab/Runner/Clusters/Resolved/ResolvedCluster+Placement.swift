@@ -1,46 +1,17 @@
 package import Basics
 package import ClusterModel
 
-/// The ports, addresses and directories that depend on this machine.
+/// The addresses and directories that depend on this machine.
 extension ResolvedCluster {
-    /// Flags that give a path or a port, which two members cannot share.
-    private static let unsharedFlags = [
-        "wal-dir", "listen-metrics-urls", "listen-client-http-urls", "log-outputs",
-    ]
-
-    /// A new member like `model`: on the first four of the reserved ports, or without a reservation on
-    /// the next ports that the members of its host leave free.
-    package func newMember(
-        _ name: String,
-        isLearner: Bool,
-        ports: PortReservation?
-    ) -> ResolvedMember {
-        var member = self.model
-        let used = (self.members + self.original.members).filter { $0.host == member.host }
-            .flatMap { [$0.listenClientURL.port, $0.listenPeerURL.port] }
-        let first = ports?.ports.lowerBound ?? (used.max() ?? 0) + 1
-        let offset = self.links == .proxy ? 2 : 0
-        func moved(_ url: MemberURL, to port: Int) -> MemberURL {
-            MemberURL(url.scheme, url.host, port)
-        }
-        member.name = name
-        member.dataDirectory = self.dataDirectory(ofNew: name, isLocal: member.isLocal)
-        member.advertiseClientURL = moved(member.advertiseClientURL, to: first)
-        member.advertisePeerURL = moved(member.advertisePeerURL, to: first + 1)
-        member.listenClientURL = moved(member.listenClientURL, to: first + offset)
-        member.listenPeerURL = moved(member.listenPeerURL, to: first + offset + 1)
-        member.extraFlags.removeAll { Self.unsharedFlags.contains($0.name) }
-        let variables = Self.unsharedFlags.map(ResolvedMember.variable(for:))
-        member.environment.removeAll { variables.contains($0.name) }
-        member.joins = true
-        member.isLearner = isLearner ? true : nil
-        return member
-    }
-
     /// A member's separate WAL directory; nil when its WAL is in its data directory.
     package func walDirectory(of member: ResolvedMember) -> String? {
         let start = StoragePlan.directory(of: member, in: self)
         return member.setting("wal-dir").map { StoreBinary.absolute($0, in: start) }
+    }
+
+    /// The directory of a member's WAL, whether that is separate or not.
+    package func effectiveWALDirectory(of member: ResolvedMember) -> String {
+        self.walDirectory(of: member) ?? "\(member.dataDirectory)/member/wal"
     }
 
     /// A member's data directory and separate WAL directory.

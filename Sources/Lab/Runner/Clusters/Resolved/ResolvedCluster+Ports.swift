@@ -89,7 +89,7 @@ extension ResolvedCluster {
         case .members: "stop it, or give the member another port in the cluster file"
         case .data:
             "\(self.name) used that port before, and its data is bound to it: stop that"
-                + " process, or delete the data with tern down \(self.name) -v and start again"
+                + " process and start again"
         }
     }
 }

@@ -25,6 +25,7 @@ package struct BackupCommand: Sendable {
                 members.map { "\($0.advertiseClientURL)" }.joined(separator: ",")
             ),
         ]
+        if let days = schedule.keepDaily { flags.append(ServerFlag("keep-daily", "\(days)")) }
         flags += named.map { ServerFlag($0.name, $0.path) }
         if let settings = cluster.clientSettings(for: first), !settings.verifiesServers {
             flags.append(ServerFlag("insecure-skip-tls-verify", "true"))
@@ -36,9 +37,10 @@ package struct BackupCommand: Sendable {
         flags += [
             ServerFlag("metrics-file", cluster.backupMetricsPath),
             ServerFlag("metrics-job", cluster.unitPrefix),
-            ServerFlag("max-age", SpanText.whole(schedule.period * 3)),
+            ServerFlag("max-age", SpanText.whole(schedule.ageMax)),
         ]
-        let own = cluster.backsUpLocally ? StoreBinary.ternctl : nil
+        let recorded = cluster.backupProgram.flatMap { Files.isFile($0) ? $0 : nil }
+        let own = cluster.backsUpLocally ? recorded ?? StoreBinary.ternctl : nil
         self.program = own ?? "/usr/bin/ternctl"
         self.arguments = ["snapshot", "rotate", cluster.snapshotDirectory] + flags.map(\.argument)
         self.files = named.map(\.path)

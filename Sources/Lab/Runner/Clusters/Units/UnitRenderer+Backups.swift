@@ -26,8 +26,12 @@ extension UnitRenderer {
             "NoNewPrivileges=yes",
         ]
         if self.cluster.systemd.isHardened, self.cluster.launcher != .systemdUser {
+            // systemd resolves each path, and the second may be a link to another disk.
+            let paths = [directory, self.cluster.snapshotDirectory].map {
+                UnitText.listItem("-" + $0)
+            }
             lines += [
-                "ProtectSystem=strict", "ReadWritePaths=\(UnitText.listItem("-" + directory))",
+                "ProtectSystem=strict", "ReadWritePaths=\(paths.joined(separator: " "))",
                 "CapabilityBoundingSet=CAP_DAC_OVERRIDE",
             ]
         }

@@ -18,6 +18,18 @@ package protocol HostFiles: Sendable {
     func receive(_ directory: String, at path: String, owner: String?) async throws
 }
 
+extension HostFiles {
+    /// Renames a directory to `PATH.old-SECONDS` and returns that path; nil if it does not exist.
+    package func moveAside(_ path: String) async throws -> String? {
+        guard try await self.exists(path) else { return nil }
+        var seconds = Int(MonotonicClock.wallSeconds())
+        while try await self.exists("\(path).old-\(seconds)") { seconds += 1 }
+        let aside = "\(path).old-\(seconds)"
+        try await self.move(path, to: aside)
+        return aside
+    }
+}
+
 /// The files of this machine, as the current user.
 package struct LocalFiles: HostFiles {
     package init() {}

@@ -113,6 +113,12 @@ package struct HostShell: Sendable {
     }
 }
 
+extension HostShell {
+    package func isReachable() async -> Bool {
+        (try? await self.run("true", for: "connecting")) != nil
+    }
+}
+
 extension HostShell: HostFiles {
     package func exists(_ path: String) async throws -> Bool {
         let script = "if [ -e \(ShellWord.quoted(path)) ]; then echo yes; fi"

@@ -1,5 +1,6 @@
 package import ClusterModel
 import Glibc
+import LabPlatform
 import Platform
 
 /// Runs a cluster's members as systemd services, on this machine or on others through ssh.
@@ -54,8 +55,13 @@ package actor SystemdHost {
     package func install(_ cluster: ResolvedCluster, from unitDirectory: String) async throws {
         // Installed units are changed only by an operation, never by a supervisor that attaches to them.
         let isFirst = self.members.isEmpty
-        let writes = cluster.isInstalled != true || !isFirst
+        let writes = cluster.isInstalled != true || !isFirst || cluster.pendingOperation != nil
         self.cluster = cluster
+        // A host loses its timer with its last member, and needs all files again for the next one.
+        for host in self.sites.keys
+        where !cluster.members.contains(where: { $0.remoteHost == host }) {
+            self.sites[host]?.files = []
+        }
         let tasks = try cluster.hosts().map { shell, members in
             Task {
                 let shell = try await self.open(shell)
@@ -63,7 +69,7 @@ package actor SystemdHost {
                     try await self.write(
                         UnitInstaller(cluster, on: shell),
                         from: unitDirectory,
-                        replacesPrograms: isFirst
+                        replacesPrograms: isFirst && !cluster.isOrWasInstalled
                     )
                 }
                 for member in members { try await self.follow(member) }
@@ -146,6 +152,17 @@ package actor SystemdHost {
 
     // MARK: Connections
 
+    /// Brings the connections up to date with a fresh look at the hosts.
+    ///
+    /// By itself, a connection takes several seconds to notice that its host has gone or returned.
+    package func noteLostHosts(_ lost: [String]) async {
+        for case (let host?, let site) in self.sites {
+            let isLost = lost.contains(host)
+            if isLost { await site.manager.disconnect() }
+            await pollUntil(within: .seconds(15)) { await site.manager.isConnected != isLost }
+        }
+    }
+
     /// Connects to a host and takes its lease, unless that is done; returns the shell that shares the connection.
     private func open(_ shell: HostShell) async throws -> HostShell {
         if let site = self.sites[shell.host] { return site.manager.shell }
@@ -170,8 +187,8 @@ package actor SystemdHost {
         var session: Task<String, Never>?
         do {
             session = try await self.connect(site)
-        } catch  where self.cluster.isInstalled == true && shell.host != nil {
-            // The other members of an installed cluster can be used without this host.
+        } catch  where self.cluster.protectsData && shell.host != nil {
+            // The other members of a cluster that outlasts a run can be used without this host.
         }
         self.sites[shell.host] = site
         self.sites[shell.host]?.keeper = Task { await self.keep(site, session) }

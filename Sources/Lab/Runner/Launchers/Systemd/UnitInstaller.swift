@@ -1,4 +1,4 @@
-package import Clusters
+import Clusters
 package import ClusterModel
 import Platform
 import TLS
@@ -8,7 +8,7 @@ package struct UnitInstaller: Sendable {
     let cluster: ResolvedCluster
     package let shell: HostShell
     /// The host's members whose units the lab renders.
-    private let members: [ResolvedMember]
+    let members: [ResolvedMember]
 
     package init(_ cluster: ResolvedCluster, on shell: HostShell) {
         self.cluster = cluster
@@ -24,8 +24,29 @@ package struct UnitInstaller: Sendable {
             + [self.cluster.targetName, self.cluster.sliceName]
     }
 
+    /// The units that should exist. A former host keeps its target and slice, which start nothing.
+    package var wantedUnits: [String] { self.isFormer ? [] : self.units }
+
+    /// The units that the host may still have, and should not.
+    package var unwantedUnits: [String] {
+        guard !self.cluster.hasForeignUnits else { return [] }
+        let possible = self.backupUnits + self.absentMembers.map(self.cluster.unitName(of:))
+        return possible.filter { !self.wantedUnits.contains($0) }
+    }
+
+    var absentMembers: [ResolvedMember] {
+        self.cluster.absentMembers.filter { $0.remoteHost == self.shell.host }
+    }
+
+    var isPersistent: Bool { self.cluster.isInstalled ?? false }
+
     package func path(of unit: String) -> String {
-        "\(self.shell.unitDirectory(isPersistent: self.cluster.isInstalled == true))/\(unit)"
+        "\(self.shell.unitDirectory(isPersistent: self.isPersistent))/\(unit)"
+    }
+
+    /// The directory of the replaced unit files with which members still run, named by invocation ID.
+    var startedFilesDirectory: String {
+        "\(self.shell.runtimeDirectory)/\(self.cluster.unitPrefix).started"
     }
 
     /// A file of this machine that belongs on the host.
@@ -61,7 +82,8 @@ package struct UnitInstaller: Sendable {
             let key = self.cluster.path(ofSecret: pair.key, for: member)
             files.append(try small(pair.key, key, mode: "600", owner: self.cluster.systemd.owner))
         }
-        return try files + self.units.map { try small("\(directory)/\($0)", self.path(of: $0)) }
+        return try files
+            + self.wantedUnits.map { try small("\(directory)/\($0)", self.path(of: $0)) }
     }
 
     private func program(of member: ResolvedMember) -> File {
@@ -72,7 +94,8 @@ package struct UnitInstaller: Sendable {
     /// Copies files to the host; a program that is already there only with `replacesPrograms`.
     ///
     /// The manager must reload afterwards.
-    package func install(_ files: [File], replacesPrograms: Bool = true) async throws {
+    package func install(_ files: [File], replacesPrograms: Bool) async throws {
+        if self.cluster.hasLastingUnits { try await self.saveStartedFiles() }
         for file in files {
             guard file.content.isEmpty else {
                 try await self.copy(file)
@@ -83,7 +106,27 @@ package struct UnitInstaller: Sendable {
         }
     }
 
-    func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws {
+    /// After a reload, systemd no longer knows the settings with which a process started.
+    private func saveStartedFiles() async throws {
+        let directory = ShellWord.quoted(self.startedFilesDirectory)
+        let function = """
+            save() {
+                id=$(systemctl $manager show --value -p InvocationID "$1")
+                [ -n "$id" ] && [ -f "$2" ] && [ ! -e \(directory)/"$id" ] || return 0
+                mkdir -p \(directory)
+                cp "$2" \(directory)/"$id"
+            }
+            """
+        let calls = self.members.map(self.cluster.unitName(of:)).map {
+            ShellWord.line(["save", $0, self.path(of: $0)])
+        }
+        try await self.shell.run(
+            ([function] + calls).joined(separator: "\n"),
+            for: "saving the running units"
+        )
+    }
+
+    package func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws {
         var file = self.program(of: member)
         guard isTrial else { return try await self.copy(program: file) }
         file.path += ".trial"
@@ -92,24 +135,40 @@ package struct UnitInstaller: Sendable {
         try result.get()
     }
 
-    /// Makes installed units start at boot.
-    package func enable() async throws {
-        guard !self.units.isEmpty else { return }
-        let script =
-            "systemctl $manager daemon-reload\nsystemctl $manager enable --quiet \(self.cluster.targetName)"
+    /// Has the manager read the units again, and makes installed ones start at boot.
+    package func reload() async throws {
+        let enable = "systemctl $manager enable --quiet \(self.cluster.targetName)"
+        let script = "systemctl $manager daemon-reload\n\(self.isPersistent ? enable : "")"
+        try await self.shell.run(script, for: "loading \(self.cluster.targetName)")
+    }
+
+    /// Activates the target without its members, some of which may have to stay down.
+    func startTarget() async throws {
+        let target = self.cluster.targetName
+        let script = "systemctl $manager start --job-mode=ignore-dependencies \(target)"
+        try await self.shell.run(script, for: "starting \(target)")
+    }
+
+    /// Stops all units, including a member that is waiting for its restart.
+    package func stopUnits() async throws {
         try await self.shell.run(
-            self.staleTimerRemoval + script,
-            for: "enabling \(self.cluster.targetName)"
+            self.script(stopping: self.allUnits.filter { $0 != self.cluster.sliceName }),
+            for: "stopping the units of \(self.cluster.name)",
+            within: HostShell.longLimit
         )
     }
 
+    private var allUnits: [String] {
+        self.unwantedUnits.filter { !self.units.contains($0) } + self.units
+    }
+
     /// A unified diff from the installed file to a rendered unit; empty if they differ in comments at most.
-    package func diff(to unit: UnitRenderer.Unit) async throws -> String {
-        let path = self.path(of: unit.name)
+    package func diff(of unit: String, to text: String) async throws -> String {
+        let path = self.path(of: unit)
         let label = self.shell.host.map { "\($0):\(path)" } ?? path
         let diff = ["diff", "-uN", "-I", "^#", "--label", label, "--label", "rendered", path, "-"]
         let script =
-            "printf %s \(ShellWord.quoted(unit.text)) | \(ShellWord.line(diff)) || [ $? = 1 ]"
+            "printf %s \(ShellWord.quoted(text)) | \(ShellWord.line(diff)) || [ $? = 1 ]"
         return try await self.shell.run(script, for: "comparing \(path)")
     }
 
@@ -141,10 +200,18 @@ package struct UnitInstaller: Sendable {
         _ = try await self.shell.run(file.path, ["--version"])
     }
 
-    /// The script that stops some members and deletes their units.
+    /// The script that stops some units and deletes their files.
     ///
     /// The empty parent `tern.slice` stays until the next boot.
     func script(removing units: [String]) -> String {
+        """
+        \(self.script(stopping: units))
+        rm -f \(ShellWord.line(units.map(self.path(of:))))
+        systemctl $manager daemon-reload
+        """
+    }
+
+    func script(stopping units: [String]) -> String {
         """
         for unit in \(ShellWord.line(units)); do
             # The slice of cluster a contains that of cluster a-b, whose members must keep running.
@@ -153,8 +220,6 @@ package struct UnitInstaller: Sendable {
             systemctl $manager stop "$unit" 2>/dev/null || true
             systemctl $manager reset-failed "$unit" 2>/dev/null || true
         done
-        rm -f \(ShellWord.line(units.map(self.path(of:))))
-        systemctl $manager daemon-reload
         """
     }
 
@@ -163,6 +228,7 @@ package struct UnitInstaller: Sendable {
         let pattern = "\(self.cluster.unitPrefix)[-.]*"
         let files = self.shell.host == nil ? "" : self.filesRemoval
         return """
+            \(self.hasBackupTimer ? self.script(stopping: self.backupUnits) : "")
             systemctl $manager kill --signal=KILL '\(self.cluster.unitPrefix)-*.service'
             systemctl $manager stop '\(pattern)' \(self.cluster.sliceName)
             systemctl $manager reset-failed '\(pattern)'
@@ -184,7 +250,9 @@ package struct UnitInstaller: Sendable {
     package func uninstall() async throws {
         let disable =
             "systemctl $manager disable --quiet \(self.cluster.targetName) 2>/dev/null || true"
-        let removal = self.units.isEmpty ? [] : [disable, self.script(removing: self.units)]
+        let forget = ShellWord.line(["rm", "-rf", "--", self.startedFilesDirectory])
+        let removal =
+            self.units.isEmpty ? [] : [disable, self.script(removing: self.allUnits), forget]
         let script = ([HostLease.endAll(of: self.cluster)] + removal).joined(separator: "\n")
         try await self.shell.run(
             script,
@@ -219,12 +287,14 @@ package struct UnitInstaller: Sendable {
     /// - Returns: The old data that operations have moved aside, which stays.
     package func deleteFiles() async throws -> [String] {
         guard self.shell.host != nil, !self.cluster.hasForeignUnits else { return [] }
-        let former = self.cluster.original.members.filter { $0.remoteHost == self.shell.host }
-        let storage = Set((self.members + former).flatMap(self.cluster.storage(of:))).sorted()
+        let storage = Set((self.members + self.absentMembers).flatMap(self.cluster.storage(of:)))
+            .sorted()
         let directories = self.members.flatMap(self.cluster.storeDirectories(of:))
         for directory in directories { try await directory.delete(on: self.shell) }
         let script = """
             rm -rf -- \(ShellWord.line(directories.map { ResolvedCluster.staged($0.path) }))
+            # Behind a symbolic link, the backups stay, and the next cluster must not continue their series.
+            rm -f \(ShellWord.quoted(self.cluster.backupSeriesPath))
             \(self.filesRemoval)
             for path in \(ShellWord.line(storage)); do ls -d "$path".old-* 2>/dev/null || true; done
             """
@@ -237,10 +307,8 @@ package struct UnitInstaller: Sendable {
 extension ResolvedCluster {
     package func installers() throws -> [UnitInstaller] {
         // A host whose members were all removed still has the target and the slice.
-        let current = try self.hosts().map(\.shell)
-        let former = try self.original.hosts().map(\.shell).filter {
-            !current.map(\.host).contains($0.host)
-        }
-        return (current + former).map { UnitInstaller(self, on: $0) }
+        var everyone = self
+        everyone.members += self.absentMembers
+        return try everyone.hosts().map { UnitInstaller(self, on: $0.shell) }
     }
 }

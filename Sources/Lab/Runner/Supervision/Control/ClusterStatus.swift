@@ -48,8 +48,10 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var conditions: String?
     /// The current step of a long operation.
     package var progress: String?
-    /// A sentence while the backup timer is known to save nothing.
+    /// A line for each problem of the backups; nil if none is known.
     package var backupWarning: String?
+    /// A sentence for each difference between the units that should run and those that do.
+    package var unitWarnings: [String]?
 
     /// Whether the members have etcd's URLs, status and metrics.
     package var hasEtcdAPI: Bool { self.system == nil }

@@ -46,6 +46,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case roundTrip(from: String, to: String)
     /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
     case resume
+    /// Exactly these hosts cannot be reached now; answered by `done` when the connections agree.
+    case lostHosts([String])
     /// Wait until these members serve, for a caller outside their network; answered by `done`.
     case awaitReady(members: [String], limit: Duration, advice: String)
     /// What happens from now on; answered by `event` until the connection is closed.

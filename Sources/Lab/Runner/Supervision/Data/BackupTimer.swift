@@ -38,7 +38,11 @@ package actor BackupTimer {
                 try await Task.sleep(until: next)
                 next = .now + schedule.period
                 do {
-                    journal.write("saved the backup \(try await Self.backUp(roster.cluster))")
+                    let backup = try await Self.backUp(roster.cluster)
+                    journal.write("saved the backup \(backup.name)")
+                    for line in backup.output.split(separator: "\n") {
+                        journal.write("ternctl: \(line)")
+                    }
                 } catch {
                     journal.write("\(error)")
                     self.noteFailure()
@@ -55,22 +59,19 @@ package actor BackupTimer {
         self.watch?.cancel()
     }
 
-    /// A sentence for the status while the timer on this machine saves no backups.
+    /// The problems of the supervisor's own timer. Under systemd, `HostComparison` asks the hosts instead.
     package func warning(
         for cluster: ResolvedCluster,
         at now: ContinuousClock.Instant = .now
     ) -> String? {
-        guard let schedule = cluster.backups, let lastProgress = self.lastProgress else {
-            return nil
-        }
-        let log =
-            cluster.usesSystemd
-            ? "the journal of \(cluster.backupServiceName)"
-            : "\(cluster.stateDirectory)/supervisor.log"
-        if self.hasFailed { return "the timer's last backup failed; see \(log)" }
-        let limit: Duration = schedule.period * 3
-        guard lastProgress.duration(to: now) > limit else { return nil }
-        return "the timer has saved no backup for three periods; see \(log)"
+        guard !cluster.usesSystemd, let lastProgress = self.lastProgress else { return nil }
+        let hasSeries = Files.exists(cluster.backupSeriesPath)
+        let metrics = hasSeries ? (try? Files.readText(cluster.backupMetricsPath)) ?? "" : ""
+        var health = BackupHealth(metrics: metrics.split(separator: "\n").map(String.init))
+        health.hasFailed = self.hasFailed
+        health.age = lastProgress.duration(to: now)
+        let warnings = health.warnings(for: cluster, on: nil)
+        return warnings.isEmpty ? nil : warnings.joined(separator: "\n")
     }
 
     /// Polls the link, because systemd does not tell the supervisor of its backups.
@@ -85,13 +86,14 @@ package actor BackupTimer {
         }
     }
 
-    /// Runs the timer's command on this machine, and returns the name of the newest backup.
-    static func backUp(_ cluster: ResolvedCluster) async throws -> String {
+    /// Runs the timer's command on this machine, and returns the name of the newest backup and the output.
+    static func backUp(_ cluster: ResolvedCluster) async throws -> (name: String, output: String) {
         guard let command = BackupCommand(of: cluster) else {
             throw ControlError("the cluster file lacks the key backups", exitCode: 64)
         }
+        let output: String
         do {
-            _ = try await CapturedCommand.output(
+            output = try await CapturedCommand.output(
                 of: ProcessPlan(command.program, command.arguments, environment: [:]),
                 for: "taking a backup",
                 within: BackupSchedule.timeout
@@ -100,7 +102,7 @@ package actor BackupTimer {
             let reason = String(error.reason.trimmingPrefix("Error: "))
             throw ClustersError(error.operation, reason, exitCode: error.exitCode)
         }
-        return try Files.destination(ofLink: cluster.latestBackupPath)
+        return (try Files.destination(ofLink: cluster.latestBackupPath), output)
     }
 
     /// Delays the backups on this machine while the lock exists.
@@ -137,12 +139,10 @@ package actor BackupTimer {
     ///
     /// The earlier ones stay.
     static func startNewSeries(of cluster: ResolvedCluster) async throws {
-        guard cluster.backups != nil else { return }
-        let record = cluster.backupSeriesPath
-        guard !cluster.backsUpLocally else { return try Files.remove(record) }
-        for installer in try cluster.installers()
-        where installer.hasBackupTimer && !installer.isFormer {
-            try await installer.shell.remove(record)
+        // A cluster without a timer may have had one, and may get one again.
+        guard !cluster.backsUpLocally else { return try Files.remove(cluster.backupSeriesPath) }
+        for installer in try cluster.installers() where !installer.isFormer {
+            try await installer.endBackupSeries()
         }
     }
 }

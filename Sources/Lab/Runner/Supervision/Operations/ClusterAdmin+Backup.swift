@@ -22,7 +22,7 @@ extension ClusterAdmin {
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
         if file == Fault.latestBackup {
-            let name = try await BackupTimer.backUp(self.roster.cluster)
+            let name = try await BackupTimer.backUp(self.roster.cluster).name
             return .result("cluster", "has the verified backup \(name)")
         }
         guard let path = try OutputFile.replaceablePath(self.path(ofBackup: file)) else {
@@ -50,18 +50,21 @@ extension ClusterAdmin {
     /// Restores a backup beside each member's directories, which verifies it while the members still run.
     ///
     /// The new token gives the cluster new IDs, so that no old member could join it.
-    func stageRestore(from file: String, bump: Int64) async throws {
-        let cluster = await self.roster.cluster
+    func stageRestore(from file: String, bump: Int64, without dropped: [String]) async throws {
+        var cluster = await self.roster.cluster
+        cluster.members.removeAll { dropped.contains($0.name) }
         let shared =
             [self.path(ofBackup: file)] + [
                 "--initial-cluster-token", "\(cluster.token)-\(UInt64.random(in: .min ... .max))",
             ]
             + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
-        try await self.discardStaged()
+        try await self.roster.update { $0.pendingOperation?.isSuperseded = true }
+        try await self.discardStaged(of: cluster)
         do {
             for member in cluster.members { try await self.stage(member, of: cluster, shared) }
         } catch {
-            try await self.discardStaged()
+            // The failure may be the loss of a host.
+            try? await self.discardStaged(of: cluster)
             let reason = (error as? ClustersError)?.reason ?? "\(error)"
             throw ControlError("cannot restore \(file), and no member was stopped: \(reason)")
         }
@@ -111,6 +114,11 @@ extension ClusterAdmin {
 
     /// Stops all members, moves the staged directories into place, and starts the members as voters.
     func restore(_ pending: PendingOperation, bump: Int64) async throws -> [ProbeResult] {
+        guard pending.isSuperseded == nil else {
+            throw ControlError(
+                "a later restore has deleted the files of \(pending.fault); restore again"
+            )
+        }
         for name in pending.members { await self.injector.claim(name, for: self.faultID) }
         for name in pending.members { try await self.destroy(name) }
         if await self.roster.cluster.defersWriteInterception == true {
@@ -193,14 +201,16 @@ extension ClusterAdmin {
 
     func hasStagedDirectories(for pending: PendingOperation) async -> Bool {
         guard pending.fault.kind == .restore else { return false }
+        if pending.isSuperseded != nil { return true }
         for (path, _, files) in (try? await self.directories()) ?? []
         // A host that does not answer may have one.
         where (try? await files.exists(ResolvedCluster.staged(path))) ?? true { return true }
         return false
     }
 
-    private func discardStaged() async throws {
-        for (path, _, files) in try await self.directories() {
+    private func discardStaged(of cluster: ResolvedCluster) async throws {
+        for (path, member, files) in try await self.directories() where cluster[member.name] != nil
+        {
             try await files.remove(ResolvedCluster.staged(path))
         }
     }

@@ -33,10 +33,7 @@ extension ClusterAdmin {
             )
             return nil
         }
-        guard try await files.exists(path) else { return nil }
-        let aside = "\(path).old-\(Int(MonotonicClock.wallSeconds()))"
-        try await files.move(path, to: aside)
-        return aside
+        return try await files.moveAside(path)
     }
 
     /// The reason why a member's directories cannot be deleted or renamed; nil if they can.

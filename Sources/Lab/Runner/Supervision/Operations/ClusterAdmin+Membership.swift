@@ -1,6 +1,7 @@
 import Launchers
 import Chaos
 import ClusterModel
+import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
@@ -82,7 +83,9 @@ extension ClusterAdmin {
     func retire(_ member: ResolvedMember) async throws -> String {
         let remains: String
         if await self.isOnLostHost(member.name) {
-            remains = "its unit and data remain on \(member.host), which cannot be reached"
+            remains =
+                "its unit and data remain on \(member.host), which cannot be reached;"
+                + " run tern up \(self.clients.access.cluster.name) if it returns"
         } else {
             try await self.destroy(member.name)
             remains = "its data is " + (try await self.wipe(member).map { "in \($0)" } ?? "deleted")

@@ -1,6 +1,7 @@
 import Launchers
 import Chaos
 import ClusterModel
+import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
@@ -21,8 +22,11 @@ extension ClusterAdmin {
     /// Throws `FaultNotReady` if the cluster has no quorum, which no `--force` can make up for.
     func requireLeader() async throws {
         guard await self.healthyMembers().isEmpty else { return }
+        guard !self.isOwnedByRun else { throw FaultNotReady("the cluster has no quorum") }
+        let cluster = await self.roster.cluster
         throw FaultNotReady(
-            "the cluster has no quorum; start its members, heal its faults or restore a backup, which loses the writes since it was saved"
+            "the cluster has no quorum; start its members with tern up \(cluster.name), or heal its"
+                + " faults. If they are lost for good, \(cluster.restoreAdvice)"
         )
     }
 
@@ -44,7 +48,7 @@ extension ClusterAdmin {
         )
     }
 
-    private func absentVoters() async -> [String] {
+    func absentVoters() async -> [String] {
         let healthy = await self.healthyMembers()
         return await self.roster.cluster.voters.map(\.name).filter { !healthy.contains($0) }
     }

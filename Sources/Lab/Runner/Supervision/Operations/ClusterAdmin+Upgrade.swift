@@ -9,8 +9,7 @@ import Faults
 import TerminalText
 
 extension ClusterAdmin {
-    /// The setting with which `ternd` reports another version than 3.6.
-    private static let compatibility = "compat-version"
+    private static let compatibility = ResolvedMember.compatibilitySetting
     /// The spelling tells it from a flag of the user, also in a resumed upgrade.
     private static let snapshotAtOnce = ServerFlag("snapshot-count", "0x1")
 
@@ -150,8 +149,11 @@ extension ClusterAdmin {
             store.kind == .etcd && MinorVersion(store.version)?.minor ?? 0 >= minor
         }
         let former = cluster.store(of: member)
+        // Outside a run, the cluster file may have named an older release before.
+        let hasOnlyNewEntries =
+            self.isOwnedByRun && cluster.original.stores.allSatisfy { isEtcd($0, from: 6) }
         guard isEtcd(store, from: 7), former.kind == .etcd, !isEtcd(former, from: 7),
-            !cluster.original.stores.allSatisfy({ isEtcd($0, from: 6) })
+            !hasOnlyNewEntries
         else { return }
         var snapshotting = member
         snapshotting.extraFlags.append(Self.snapshotAtOnce)

@@ -41,19 +41,23 @@ package struct ClusterAdmin: Sendable {
     ///
     /// After a failure the roster still describes the cluster, so that another operation can repair it.
     func complete(_ pending: PendingOperation) async throws -> [ProbeResult] {
+        await self.roster.setOperating(true)
         do {
-            let results = try await self.steps(of: pending)
+            var results = try await self.steps(of: pending)
             if pending.fault.has(.startsEpoch) {
                 try await BackupTimer.startNewSeries(of: self.roster.cluster)
             }
+            results += await self.convergeHosts()
             await self.roster.show(nil)
             try await self.roster.update { $0.pendingOperation = nil }
+            await self.roster.setOperating(false)
             return results
         } catch {
             // Until all directories are replaced, only the rest of a restore gives a consistent cluster.
             if await !self.hasStagedDirectories(for: pending) {
                 try? await self.roster.update { $0.pendingOperation = nil }
             }
+            await self.roster.setOperating(false)
             throw error
         }
     }

@@ -9,12 +9,9 @@ import Platform
 extension OperationDriver {
     func check(_ fault: Fault, _ action: FaultAction) async throws {
         let cluster = await self.admin.roster.cluster
-        if let pending = cluster.pendingOperation,
-            !fault.has(.maintenance) || pending.fault.has(.startsEpoch)
-        {
-            throw FaultNotReady(
-                "\(fault): \(pending.fault) is unfinished; if it has failed, tern down and tern up resume it"
-            )
+        try await self.checkIsNotBusy(cluster, for: fault)
+        if !fault.kind.traits.isDisjoint(with: [.addsMember, .discardsData, .changesVersion]) {
+            self.hosts = try await self.admin.prepareHosts()
         }
         if let problem = try await self.problem(of: fault.kind, with: action.members, in: cluster) {
             throw ControlError("\(fault): \(problem)", exitCode: 64)
@@ -28,13 +25,8 @@ extension OperationDriver {
         do {
             try await self.checkQuorum(for: action.members, in: cluster)
         } catch let error as FaultNotReady {
-            let learner =
-                fault.kind == .add && self.admin.procedures.hasLearners && cluster.voters.count == 1
-            throw FaultNotReady(
-                "\(fault): \(error); "
-                    + (learner ? "add a --learner and promote it, or " : "")
-                    + "use --force to skip this check"
-            )
+            let advice = await self.quorumAdvice(for: fault, in: cluster)
+            throw FaultNotReady("\(fault): \(error); \(advice)")
         }
         guard fault.has(.discardsData), let member = action.members.first else { return }
         do {
@@ -42,6 +34,38 @@ extension OperationDriver {
         } catch let error as FaultNotReady {
             throw FaultNotReady("\(fault): \(error)")
         }
+    }
+
+    private func checkIsNotBusy(_ cluster: ResolvedCluster, for fault: Fault) async throws {
+        guard let pending = cluster.pendingOperation,
+            !fault.has(.maintenance) || pending.fault.has(.startsEpoch)
+        else { return }
+        guard await !self.admin.roster.isOperating else {
+            throw FaultNotReady(
+                "\(fault): \(pending.fault) is in progress; retry when it has finished"
+            )
+        }
+        // A restore replaces all that a failed operation has left, and a lost host may allow nothing else.
+        if fault.kind == .restore { return }
+        throw FaultNotReady(
+            "\(fault): \(pending.fault) is unfinished; complete it with tern up \(cluster.name)"
+        )
+    }
+
+    private func quorumAdvice(
+        for fault: Fault,
+        in cluster: ResolvedCluster
+    ) async -> String {
+        let force = "use --force to skip this check"
+        guard self.admin.procedures.hasLearners else { return force }
+        if fault.kind == .add, cluster.voters.count == 1 {
+            return "add a --learner and promote it, or \(force)"
+        }
+        guard !self.admin.isOwnedByRun, await !self.admin.absentVoters().isEmpty else {
+            return force
+        }
+        return
+            "start the missing members with tern up \(cluster.name), heal their faults, or \(force)"
     }
 
     /// The reason why the operation makes no sense for this cluster; nil if it does.
@@ -77,10 +101,8 @@ extension OperationDriver {
         let learner = names.first { cluster[$0]?.isLearner == true }
         switch self.operation {
         case .add:
-            let data = cluster.dataDirectory(ofNew: names[0], isLocal: cluster.model.isLocal)
             if cluster[names[0]] != nil { return "\(names[0]) is already a member" }
-            return try await self.admin.host.files(of: cluster.model).exists(data)
-                ? "\(data) already exists; delete it or choose another name" : nil
+            return try await self.admin.obstacleToAdding(names[0], lostHosts: self.hosts.lost)
         case .promote: return learner == nil ? "\(names[0]) is not a learner" : nil
         case .remove, .replace:
             return cluster.replicas.map(\.name) == names
@@ -151,13 +173,14 @@ extension OperationDriver {
         of members: [ResolvedMember],
         for kind: FaultKind
     ) async throws -> String? {
-        for member in members where !kind.traits.isDisjoint(with: [.discardsData, .changesVersion])
-        {
+        let dropped = self.droppedMembers(among: members)
+        let remaining =
+            dropped.count == members.count ? members : members.filter { !dropped.contains($0) }
+        for member in remaining
+        where !kind.traits.isDisjoint(with: [.discardsData, .changesVersion]) {
             if await self.admin.isOnLostHost(member.name) {
                 if kind == .remove { continue }
-                throw ControlError(
-                    "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached"
-                )
+                throw await self.refusal(of: kind, forLossOf: member)
             }
             if kind.traits.contains(.discardsData),
                 let obstacle = try await self.admin.obstacleToDiscarding(
@@ -169,6 +192,22 @@ extension OperationDriver {
             }
         }
         return nil
+    }
+
+    private func refusal(of kind: FaultKind, forLossOf member: ResolvedMember) async -> ControlError
+    {
+        let cluster = await self.admin.roster.cluster
+        let hosts = self.hosts.lost + [member.host]
+        let lost = cluster.members.filter { hosts.contains($0.host) }.map(\.name)
+        var advice = cluster.adviceForLoss(of: hosts)
+        if kind == .restore, lost.count < cluster.members.count {
+            advice =
+                "retry when ssh works again, or add --force to remove"
+                + " \(lost.joined(separator: ", ")) and restore the other members"
+        }
+        return ControlError(
+            "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached; \(advice)"
+        )
     }
 
     /// The conditions without which the operation cannot succeed.

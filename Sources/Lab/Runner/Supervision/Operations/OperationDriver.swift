@@ -13,6 +13,8 @@ actor OperationDriver: FaultDriver {
     var admin: ClusterAdmin
     /// The store of an upgrade, once it has been found.
     var store: MemberStore?
+    /// The hosts that the checks could not reach, and what they corrected on the others.
+    var hosts: (lost: [String], changes: [ProbeResult]) = ([], [])
     private var results: [ProbeResult] = []
 
     init?(_ fault: Fault, admin: ClusterAdmin) {
@@ -81,6 +83,20 @@ actor OperationDriver: FaultDriver {
             self.results = try await admin.complete(self.begin(fault, on: members))
         }
         self.results += self.skippedMembers(of: fault, in: cluster)
+        self.results += self.droppedMembers(among: members).map { member in
+            .result(
+                member.name,
+                "was removed, and its unit and old data remain on \(member.host); keep clients away from"
+                    + " it, and run tern up \(cluster.name) if it returns"
+            )
+        }
+        self.results += self.hosts.changes
+    }
+
+    /// The members that a forced restore leaves out.
+    func droppedMembers(among members: [ResolvedMember]) -> [ResolvedMember] {
+        guard case .restore = self.operation, self.isForced else { return [] }
+        return members.filter { self.hosts.lost.contains($0.host) }
     }
 
     /// The members that `@all` did not match.
@@ -106,9 +122,15 @@ actor OperationDriver: FaultDriver {
     ) async throws -> PendingOperation {
         var pending = PendingOperation(fault.record.fault, members: fault.action.members)
         var added: ResolvedMember?
+        let dropped = self.droppedMembers(among: members).map(\.name)
+        pending.members.removeAll(where: dropped.contains)
         switch self.operation {
         case .add(_, let isLearner):
-            added = try await self.admin.roster.newMember(pending.members[0], isLearner: isLearner)
+            added = try await self.admin.roster.newMember(
+                pending.members[0],
+                avoiding: self.hosts.lost
+            )
+            added?.isLearner = isLearner ? true : nil
             await self.admin.injector.claim(pending.members[0], for: fault.id)
         case .replace, .corrupt, .oldDisk:
             pending.formerID = try await self.admin.procedures.listedID(of: members[0])
@@ -127,7 +149,7 @@ actor OperationDriver: FaultDriver {
             let revision = try await self.admin.revision(ofBackup: file)
             // An empty store is at revision 1, but etcd's bump counts from its newest key.
             let amount = bump > 0 && revision == 1 ? bump + 1 : bump
-            try await self.admin.stageRestore(from: file, bump: amount)
+            try await self.admin.stageRestore(from: file, bump: amount, without: dropped)
             pending.formerID = self.admin.roster.observer.census.clusterID
             pending.backupRevision = revision
         case .promote, .remove, .moveLeader, .compact, .defrag, .backup, .rotateCertificates,
@@ -137,6 +159,7 @@ actor OperationDriver: FaultDriver {
         try await self.admin.roster.update { [pending, added] cluster in
             cluster.pendingOperation = pending
             if let added { cluster.changeMembers { $0.append(added) } }
+            cluster.changeMembers { $0.removeAll { dropped.contains($0.name) } }
         }
         return pending
     }

@@ -106,8 +106,8 @@ package struct ClusterCatalog: Sendable {
         }
         guard !Files.exists(place.path) else {
             throw ControlError(
-                "cluster \(name) already exists in \(former ?? place.path); remove it with"
-                    + " tern down \(name) -v, or choose another name"
+                "cluster \(name) already exists in \(former ?? place.path); keep that"
+                    + " stateDirectory, or choose another name"
             )
         }
         try Files.makeLink(place.path, to: directory.path)

@@ -14,6 +14,10 @@ extension ClusterDirectory {
         guard let cluster = try? self.cluster(), cluster.backsUpLocally,
             Files.isLink(cluster.latestBackupPath)
         else { return "" }
+        guard !cluster.isOrWasInstalled else {
+            return
+                "\nIf its data is lost, run tern units install \(self.name), and then tern restore @latest"
+        }
         let password =
             cluster.users == nil
             ? "" : "\nSet TERN_ROOT_PASSWORD to the content of \(self.secretsPath)/root.password"
@@ -80,8 +84,12 @@ extension ClusterDirectory {
         }
         try await pollUntil(within: .seconds(3)) {
             let status = try await self.client.status()
-            let isSeen = status.members.allSatisfy {
-                !$0.process.state.hasProcess || $0.observation != nil
+            // On a busy machine, the first request to a healthy member can time out.
+            let isSeen = status.members.allSatisfy { member in
+                guard let observation = member.observation else {
+                    return !member.process.state.hasProcess
+                }
+                return observation.isReachable || member.process.state != .running
             }
             let claims = status.members.contains { $0.observation?.claimsToLead == true }
             return isSeen && (!claims || !status.leader.isEmpty)

@@ -1,4 +1,4 @@
-import Launchers
+package import Launchers
 package import ClusterModel
 import Clusters
 import FoundationEssentials
@@ -33,6 +33,7 @@ package enum Supervision: Hashable, Sendable {
 ///     supervisor.log          what it said
 ///     notify/                 where the members say that they are ready, and ssh's sockets
 ///     faults-allowed          the user's consent to faults on an installed cluster
+///     first-start-pending     most members of a new installed or remote cluster have no data yet
 ///     cleanup-pending         a host could not be reached to remove its units
 ///     quota-filled            the cluster has not recovered from a fault that filled its quota
 ///     logs/                   the members' output
@@ -60,6 +61,8 @@ package struct ClusterDirectory: Hashable, Sendable {
     package var cleanupPath: String { "\(self.path)/cleanup-pending" }
     /// Exists from the start of a fault that fills the quota to its recovery: the alarm outlives the supervisor.
     package var quotaAlarmPath: String { "\(self.path)/quota-filled" }
+    /// Exists until most members of a new cluster have data. After that, a member without data has lost it.
+    package var firstStartPath: String { "\(self.path)/first-start-pending" }
     /// Exists once the user has allowed faults on an installed cluster.
     package var consentPath: String { "\(self.path)/faults-allowed" }
     /// Names the members whose logs a failed first start has left, in a directory that the user has named.
@@ -74,7 +77,7 @@ package struct ClusterDirectory: Hashable, Sendable {
         [
             self.clusterPath, self.unitsPath, self.recordPath, self.lockPath, self.controlPath,
             self.runtimePath, self.dataPath, self.secretsPath, self.consentPath, self.cleanupPath,
-            self.quotaAlarmPath,
+            self.quotaAlarmPath, self.firstStartPath,
         ] + self.logs
     }
 
@@ -139,6 +142,24 @@ package struct ClusterDirectory: Hashable, Sendable {
             try Files.remove("\(self.unitsPath)/\(unit)")
             try secrets.removeCertificate(of: member)
         }
+    }
+
+    /// Removes the differences in the hosts' unit files, and returns a sentence for each change.
+    package func convergeUnits(
+        of cluster: ResolvedCluster,
+        on hosts: [HostComparison]
+    ) async throws -> [String] {
+        if let problem = hosts.outdatedRecord { throw ControlError(problem) }
+        guard try self.cluster()?.members == cluster.members else {
+            throw ControlError("an operation has just changed cluster \(cluster.name); try again")
+        }
+        if hosts.contains(where: { !$0.wrongUnits.isEmpty }) {
+            try self.follow(cluster, after: cluster)
+        }
+        let tasks = hosts.map { host in
+            Task { try await host.removeObsoleteUnits() + host.writeUnits(from: self.unitsPath) }
+        }
+        return try await tasks.values().flatMap(\.self)
     }
 
     private func writeUnits(of cluster: ResolvedCluster, source: String) throws {

@@ -216,7 +216,7 @@ package struct ClusterReadiness: Sendable {
             return ControlError(
                 "\(member.name) rejects the root password in"
                     + " \(ClusterSecrets(cluster).passwordFile); correct that file while the"
-                    + " cluster is down, or delete the data with tern down \(cluster.name) -v"
+                    + " cluster is down"
             )
         }
         // Every sentence of a handshake that a rule has failed has this word.

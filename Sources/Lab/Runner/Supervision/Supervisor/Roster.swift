@@ -18,6 +18,8 @@ actor Roster {
     private(set) var revisionsAtBackup: [String: Int64] = [:]
     /// The current step of a long operation, for people.
     private(set) var progress: String?
+    /// Whether the steps of the pending operation are running. If not, it has failed.
+    private(set) var isOperating = false
     private var injector: FaultInjector?
     /// The ports of added members, held until the supervisor ends.
     private var reservations: [PortReservation] = []
@@ -40,6 +42,10 @@ actor Roster {
         } else {
             self.observer = Observer.etcd(self.clients)
         }
+        // A supervisor may have been killed between writing the record and writing the units.
+        if access.cluster.pendingOperation != nil {
+            try directory.follow(access.cluster, after: access.cluster)
+        }
         try await launchers.members.install(access.cluster, from: directory.unitsPath)
         self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
         try await self.fabric.followZones(of: access.cluster, in: self.network)
@@ -58,18 +64,20 @@ actor Roster {
 
     func show(_ progress: String?) { self.progress = progress }
 
+    func setOperating(_ isOperating: Bool) { self.isOperating = isOperating }
+
     func noteBackup(_ file: String, after revision: Int64) {
         self.revisionsAtBackup[file] = revision
     }
 
     /// A member that is not in the roster yet, with its ports reserved.
-    func newMember(_ name: String, isLearner: Bool) async throws -> ResolvedMember {
-        guard self.cluster.model.isLocal else {
-            return self.cluster.newMember(name, isLearner: isLearner, ports: nil)
-        }
+    func newMember(_ name: String, avoiding lostHosts: [String]) async throws -> ResolvedMember {
+        if let described = self.cluster.describedMember(name) { return described }
+        let model = self.cluster.model(avoiding: lostHosts)
+        guard model.isLocal else { return self.cluster.newMember(name, like: model, ports: nil) }
         let ports = try PortReservation(count: 4, for: "\(self.cluster.name)/\(name)")
         self.reservations.append(ports)
-        var member = self.cluster.newMember(name, isLearner: isLearner, ports: ports)
+        var member = self.cluster.newMember(name, like: model, ports: ports)
         if let number = await self.network?.unusedNumber { member.place(inNamespace: number) }
         return member
     }

@@ -8,12 +8,17 @@ import Faults
 import LabPlatform
 import Platform
 
+extension MemberSnapshot {
+    /// A member can serve while ssh does not reach its host.
+    fileprivate var isKnownToBeDown: Bool { !self.state.hasProcess && self.hostProblem == nil }
+}
+
 extension Supervisor {
     /// The observer's answers without those of members whose process has ended since.
     ///
     /// The observer asks now and then; the launcher knows at once who has no process.
     private func census(of snapshots: [MemberSnapshot]) -> ClusterCensus {
-        let down = Set(snapshots.filter { !$0.state.hasProcess }.map(\.member))
+        let down = Set(snapshots.filter(\.isKnownToBeDown).map(\.member))
         let observations = self.observer.observations.map { observation in
             var observation = observation
             if down.contains(observation.member) { observation.isReachable = false }
@@ -31,7 +36,7 @@ extension Supervisor {
             return (leader.member, leader.term)
         }
         let seen = self.observer.leader
-        let isGone = snapshots.contains { $0.member == seen.member && !$0.state.hasProcess }
+        let isGone = snapshots.contains { $0.member == seen.member && $0.isKnownToBeDown }
         if !isGone, !seen.member.isEmpty { return (seen.member, seen.term) }
         // Restored members that have no leader yet are below the observer's term.
         let term = census.own.filter(\.isReachable).map(\.term).max() ?? seen.term
@@ -93,7 +98,7 @@ extension Supervisor {
                     process: snapshot,
                     clientURL: member.service == nil ? "\(member.advertiseClientURL)" : member.host,
                     listenClientURL: "\(member.listenClientURL)",
-                    observation: snapshot.state.hasProcess ? own ?? foreign : nil,
+                    observation: snapshot.isKnownToBeDown ? nil : own ?? foreign,
                     isLeader: leader == snapshot.member,
                     isForeign: foreign?.isReachable == true,
                     lag: own.flatMap {

@@ -24,7 +24,7 @@ actor Supervisor {
     private var followers: [Task<Void, Never>] = []
     private var processes: [String: ProcessIdentity] = [:]
     /// The completion of an operation that an earlier supervisor left unfinished.
-    private var resumption: Task<Void, any Error>?
+    private var resumption: (fault: Fault, task: Task<Void, any Error>)?
     private var isEnding = false
     /// The time of the last request, and the number of those in progress.
     private var activity = (time: ContinuousClock.now, requests: 0)
@@ -74,12 +74,16 @@ actor Supervisor {
         let cluster = await self.roster.cluster
         try await self.startDependencies(of: cluster)
         let reserved = cluster.pendingOperation?.reservedMembers ?? []
+        // Where the data matters, tern up starts the members after it has checked their disks.
+        let isResuming = cluster.pendingOperation != nil
+        let isChecked = cluster.protectsData && cluster.hasLastingUnits && !isResuming
+        let startsMembers = cluster.isInstalled != true && !isChecked
         for member in cluster.launchedMembers
         where !reserved.contains(member.name) && member.service == nil {
             // Under systemd, a member may have outlived an earlier supervisor.
             if let invocation = try await self.host.invocation(of: member.name) {
                 await self.roster.fabric.memberStarted(member.name, as: invocation)
-            } else if cluster.isInstalled != true {
+            } else if startsMembers {
                 try await self.host.start(member.name)
             }
         }
@@ -94,8 +98,33 @@ actor Supervisor {
             }
             return
         }
+        self.resume(pending)
+    }
+
+    private func resume(_ pending: PendingOperation) {
         self.journal.write("resuming \(pending.fault)")
-        self.resumption = Task { _ = try await admin.complete(pending) }
+        let admin = ClusterAdmin(roster: self.roster, injector: self.faults, isOwnedByRun: false)
+        let task = Task {
+            do { _ = try await admin.complete(pending) } catch {
+                self.journal.write("\(pending.fault) failed: \(error)")
+                // A failure that leaves it pending can be tried again.
+                if await self.roster.cluster.pendingOperation != nil { self.resumption = nil }
+                throw error
+            }
+        }
+        self.resumption = (pending.fault, task)
+    }
+
+    /// Waits for the unfinished operation, and tries one again that has failed before.
+    private func finishPendingOperation() async throws {
+        let isRequested = await self.faults.activeRecords.contains { $0.fault.operation != nil }
+        if let pending = await self.roster.cluster.pendingOperation, !isRequested,
+            self.resumption?.fault != pending.fault
+        {
+            self.resume(pending)
+        }
+        defer { self.resumption = nil }
+        try await self.resumption?.task.value
     }
 
     /// Ends members and observer, and removes the traces of this supervisor.
@@ -277,12 +306,23 @@ extension Supervisor {
             )
         case .roundTrip(let one, let other):
             return .roundTrip(await self.roster.fabric.roundTrip(from: one, to: other))
+        case .lostHosts(let hosts): try await self.noteLostHosts(hosts)
         case .resume:
-            try await self.resumption?.value
+            try await self.finishPendingOperation()
         case .events, .down:
             preconditionFailure("the connection answers \(request) itself")
         }
         return .done
+    }
+
+    /// The caller may only lack an ssh key, so each host is tried from here too.
+    private func noteLostHosts(_ suspects: [String]) async throws {
+        let probes = suspects.map { host in
+            Task<String?, any Error> {
+                await HostShell(host: host, isUser: false).isReachable() ? nil : host
+            }
+        }
+        try await self.roster.launchers.systemd?.noteLostHosts(probes.values().compactMap(\.self))
     }
 
     /// Does something to each of the named members, to all when none is named; knows them all

@@ -32,7 +32,7 @@ struct StatusCommand: AsyncParsableCommand {
             self.cluster.name,
             advice: "tern status NAME"
         )
-        guard self.watch else { return try self.show(try await directory.runningClient().status()) }
+        guard self.watch else { return try self.show(try await directory.fullStatus()) }
         let (watch, isJSON) = (StatusWatch(directory), self.options.output == .json)
         let end = try await Interruption.whileWatching(isQuiet: true) {
             if StatusWatch.canRedraw, !isJSON {

@@ -11,8 +11,9 @@ extension UnitsCommand {
             abstract: "Install a cluster's units on its hosts, and start them.",
             usage: "tern units install <file> [<options>]",
             discussion: """
-                The units start at boot and run without tern. Members that already run are not \
-                restarted; use tern restart to apply changed units.
+                The units start at boot and run without tern. Run it again to apply a changed file: \
+                members with changed settings restart one at a time, if the others keep the quorum. \
+                It never adds, removes or upgrades a running member.
                 """,
             example: "tern units install my-cluster.yaml"
         )
@@ -29,6 +30,7 @@ extension UnitsCommand {
         )
         var store: StoreChoice?
 
+        @OptionGroup var timeout: TimeoutOption
         @OptionGroup var launcher: LauncherOption
         @OptionGroup var options: OutputOptions
 
@@ -43,7 +45,12 @@ extension UnitsCommand {
             )
             request.installs = true
             try request.choose(self.launcher.launcher, in: catalog)
-            let up = ClusterUp(request, catalog: catalog, progress: note)
+            let up = ClusterUp(
+                request,
+                timeout: try self.timeout.limit(),
+                catalog: catalog,
+                progress: note
+            )
             let result = try await Interruption.whileWatching { try await up.run() }
             print(try self.options.show(result, as: ClusterText.up(result)))
         }

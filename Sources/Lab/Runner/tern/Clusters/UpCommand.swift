@@ -1,7 +1,6 @@
 package import ArgumentParser
 import ClusterCommands
 import ClusterModel
-import Faults
 import Supervision
 
 struct UpCommand: AsyncParsableCommand {
@@ -12,7 +11,8 @@ struct UpCommand: AsyncParsableCommand {
         discussion: """
             Without a file, starts clusters/three.yaml, or three members if that file does not \
             exist. A background supervisor runs the cluster until tern down. If the cluster is \
-            already up, only starts the members that are down.
+            already up, starts the members that are down. Under systemd, also corrects the \
+            units and starts the backup timer.
             """,
         example: "tern up five --store tern"
     )
@@ -54,33 +54,12 @@ struct UpCommand: AsyncParsableCommand {
     )
     var diskFaults: Bool?
 
-    @Option(
-        help: ArgumentHelp(
-            "Time to wait for the members, such as 90s or 2m. A number alone means seconds.",
-            valueName: "time"
-        )
-    )
-    var timeout = "60s"
+    @OptionGroup var timeout: TimeoutOption
 
     @Flag(name: .shortAndLong, help: "No effect: the cluster always runs in the background.")
     var detach = false
 
     @OptionGroup var options: OutputOptions
-
-    func validate() throws {
-        guard try self.limit() >= .seconds(1) else {
-            throw ValidationError("--timeout must be at least 1 second")
-        }
-    }
-
-    private func limit() throws -> Duration {
-        if let seconds = Int(self.timeout) { return .seconds(seconds) }
-        do {
-            return .nanoseconds(try SpanText.parse(self.timeout))
-        } catch {
-            throw ValidationError("--timeout: \(error)")
-        }
-    }
 
     func run() async throws {
         let catalog = ClusterCatalog()
@@ -93,11 +72,11 @@ struct UpCommand: AsyncParsableCommand {
         )
         request.allowsDiskFaults = self.diskFaults
         request.links = self.links
-        if let data = self.initial.data { try request.start(with: data) }
+        if let data = self.initial.data { try request.start(with: data, in: catalog) }
         try request.choose(self.launcher.launcher, in: catalog)
         let up = ClusterUp(
             request,
-            timeout: try self.limit(),
+            timeout: try self.timeout.limit(),
             catalog: catalog,
             progress: note
         )

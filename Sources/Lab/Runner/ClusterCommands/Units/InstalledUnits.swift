@@ -33,10 +33,25 @@ package struct InstalledUnits: Sendable {
     }
 
     /// Writes the units that `directory` holds, with certificates and binaries, and enables them.
-    func install(from directory: ClusterDirectory) async throws {
-        for installer in try self.cluster.installers() {
-            try await installer.install(installer.files(from: directory.unitsPath))
-            try await installer.enable()
+    ///
+    /// A host keeps its copy of a program unless the member's store differs from that in `previous`.
+    func install(from directory: ClusterDirectory, over previous: ResolvedCluster?) async throws {
+        let cluster = self.cluster
+        let withNewCopy = cluster.members.filter { member in
+            let store = cluster.store(of: member)
+            let former = previous?[member.name].flatMap { previous?.store(of: $0) }
+            return cluster.executable(of: member) != store.binary && store != former
+        }
+        _ = try await self.onEachHost { installer in
+            guard !installer.isFormer else { return }
+            for member in withNewCopy where member.remoteHost == installer.shell.host {
+                try await installer.copyProgram(of: member, isTrial: false)
+            }
+            try await installer.install(
+                installer.files(from: directory.unitsPath),
+                replacesPrograms: false
+            )
+            try await installer.reload()
         }
     }
 
@@ -45,10 +60,10 @@ package struct InstalledUnits: Sendable {
     /// - Returns: The other hosts that cannot be reached.
     mutating func skipLostHosts(isForced: Bool) async throws -> [String] {
         let tasks = try self.cluster.installers().filter { $0.shell.host != nil }.map { installer in
-            (installer, Task { try await installer.shell.run("true", for: "connecting") })
+            (installer, Task { await installer.shell.isReachable() })
         }
         var lost: [String] = []
-        for (installer, task) in tasks where (try? await task.value) == nil {
+        for (installer, task) in tasks where await !task.value {
             if isForced || installer.isFormer {
                 self.skippedHosts.append(installer.shell.name)
             } else {
@@ -101,13 +116,18 @@ package struct InstalledUnits: Sendable {
         installed.isInstalled = true
         var differences: [Difference] = []
         for installer in try installed.installers() {
-            for unit in units where installer.units.contains(unit.name) {
-                let diff = try await installer.diff(to: unit)
+            // A host without members may be gone.
+            if installer.isFormer, await !installer.shell.isReachable() { continue }
+            let wanted = units.filter { installer.wantedUnits.contains($0.name) }.map {
+                ($0.name, $0.text)
+            }
+            for (name, text) in wanted + installer.unwantedUnits.map({ ($0, "") }) {
+                let diff = try await installer.diff(of: name, to: text)
                 guard !diff.isEmpty else { continue }
                 differences.append(
                     Difference(
                         host: installer.shell.host,
-                        path: installer.path(of: unit.name),
+                        path: installer.path(of: name),
                         diff: diff
                     )
                 )

@@ -1,0 +1,120 @@
+import ClusterModel
+import Clusters
+import Faults
+import LabPlatform
+import Launchers
+import Supervision
+
+/// Makes a supervised cluster run as its record says.
+///
+/// It corrects the unit files, starts what is stopped, and restarts the members with old settings. It keeps
+/// the quorum, deletes no data, and changes neither the members nor the release of a running one.
+struct Convergence: Sendable {
+    let directory: ClusterDirectory
+    let timeout: Duration
+    /// What to do when the time is over.
+    let timeoutAdvice: String
+    let progress: @Sendable (String) -> Void
+
+    private var client: ControlClient { self.directory.client }
+
+    /// Does all that is possible before it throws for a lost host or lost data.
+    func run() async throws {
+        let units = try await UnitStatus(of: self.directory)
+        try await self.client.noteLostHosts(of: units)
+        try await self.checkCanBegin(units)
+        try await self.directory.convergeUnits(of: units.cluster, on: units.hosts).forEach(
+            self.progress
+        )
+        // The backups come first, because they matter most when a member fails to start.
+        var timerFailure: (any Error)?
+        for host in units.hosts {
+            do { try await host.startUnits().forEach(self.progress) } catch { timerFailure = error }
+        }
+        try await self.startMembers(units)
+        if let loss = units.loss { throw ControlError(loss) }
+        try await self.restartOutdatedMembers(units)
+        if let timerFailure { throw timerFailure }
+    }
+
+    private func checkCanBegin(_ units: UnitStatus) async throws {
+        if let pending = units.cluster.pendingOperation {
+            let isRunning = try await self.client.status().activeFaults.contains {
+                $0.fault == pending.fault
+            }
+            throw ControlError(
+                isRunning
+                    ? "\(pending.fault) is in progress; retry when it has finished"
+                    : "\(pending.fault) has failed; remove the cause and retry, or \(units.cluster.restoreAdvice)"
+            )
+        }
+        if let unknown = units.hosts.first(where: { $0.failure != nil && !$0.isLost }) {
+            throw ControlError("\(unknown.unitWarnings.joined()); nothing was started")
+        }
+    }
+
+    private func startMembers(_ units: UnitStatus) async throws {
+        let unusable = units.membersWithoutData + units.lostMembers.map(\.name)
+        // A member with old settings may listen elsewhere, so the lab does not wait for it.
+        let outdated = units.hosts.flatMap(\.outdatedMembers)
+        let processes = try await self.client.status().processes.filter { process in
+            let runsAsBefore = outdated.contains(process.member) && process.state == .running
+            return !unusable.contains(process.member) && !runsAsBefore
+        }
+        guard !processes.isEmpty else { return }
+        let down = processes.filter { !$0.state.hasProcess }.map(\.member)
+        if !down.isEmpty { self.progress("starting \(down.joined(separator: ", "))") }
+        let names = processes.map(\.member)
+        guard unusable.isEmpty || units.cluster.hasQuorum(without: unusable) else {
+            try await self.client.send(.start(members: names))
+            return
+        }
+        // Old settings may be what keeps a member from becoming ready.
+        let starting = processes.filter { $0.state == .starting }.map(\.member)
+        let stuck = units.hosts.flatMap(\.membersToRestart).filter(starting.contains)
+        if !stuck.isEmpty { try await self.client.send(.restart(members: stuck)) }
+        try await StartedMembers(names, of: self.client)
+            .start(within: self.timeout, advice: self.timeoutAdvice)
+            .forEach(self.progress)
+    }
+
+    /// Restarts them one at a time. The leader goes last, so that there is only one election.
+    private func restartOutdatedMembers(_ before: UnitStatus) async throws {
+        guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
+        let hosts = try await HostComparison.all(of: before.cluster)
+        let outdated = hosts.flatMap(\.membersToRestart)
+        try await pollUntil(within: .seconds(5)) { try await !self.client.status().leader.isEmpty }
+        let leader = try await self.client.status().leader
+        for name in outdated.filter({ $0 != leader }) + outdated.filter({ $0 == leader }) {
+            guard try await self.canSpare(name, of: before.cluster) else { continue }
+            self.progress("restarting \(name) with its new settings")
+            do {
+                try await StartedMembers([name], of: self.client).restart(within: self.timeout)
+                    .forEach(self.progress)
+            } catch let error as ControlError {
+                throw ControlError(
+                    "\(error). No other member was stopped, but their units have the same settings:"
+                        + " correct the cluster file, and apply it again"
+                )
+            }
+        }
+    }
+
+    /// Whether the other voters are a majority, and each has just served a linearizable read.
+    private func canSpare(_ name: String, of cluster: ResolvedCluster) async throws -> Bool {
+        guard cluster.hasQuorum(without: [name]) else { return false }
+        let others = cluster.voters.map(\.name).filter { $0 != name }
+        do {
+            try await ClusterReadiness(client: self.client).wait(for: others, within: .seconds(10))
+            let status = try await self.client.status()
+            if status.activeFaults.isEmpty, status.conflicts ?? [] == [] { return true }
+        } catch let error as ControlError {
+            self.progress("warning: \(error)")
+        }
+        self.progress(
+            "note: not restarting \(name), because the others may have no quorum; tern restart \(name)"
+                + " -c \(cluster.name) does it anyway"
+        )
+        return false
+    }
+}

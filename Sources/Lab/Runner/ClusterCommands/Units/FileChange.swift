@@ -1,0 +1,117 @@
+import ClusterModel
+import Clusters
+import Launchers
+import Supervision
+
+/// The change that a file makes to a cluster with lasting units, before any of it is written.
+struct FileChange: Sendable {
+    let old: ResolvedCluster
+    let new: ResolvedCluster
+
+    /// Throws if a member would start without its data, or not at all.
+    func check() async throws {
+        if let problem = try await HostComparison.all(of: self.old).outdatedRecord {
+            throw ControlError(problem)
+        }
+        try self.checkReleases()
+        for (shell, members) in try self.new.hosts() {
+            for member in members {
+                guard let before = self.old[member.name], before != member else { continue }
+                try await self.checkDataHasMoved(from: before, to: member, on: shell)
+                if let obstacle = try await UnitInstaller(self.new, on: shell).obstacleToStarting(
+                    member
+                ) {
+                    throw ControlError("\(obstacle); nothing was changed", exitCode: 64)
+                }
+            }
+        }
+    }
+
+    /// Only an operation checks that the cluster can take another minor version.
+    private func checkReleases() throws {
+        for (member, before) in zip(self.new.members, self.old.members)
+        where self.new.hasBuiltInStore {
+            let (store, former) = (self.new.store(of: member), self.old.store(of: before))
+            guard store.binary != former.binary, let wanted = MinorVersion(store.version),
+                let current = MinorVersion(former.version), wanted != current
+            else { continue }
+            let operation = wanted < current ? "downgrade" : "upgrade @all"
+            throw ControlError(
+                "\(member.name) runs version \(current), and the file asks for \(wanted); first run"
+                    + " tern \(operation) --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)",
+                exitCode: 64
+            )
+        }
+    }
+
+    private func checkDataHasMoved(
+        from before: ResolvedMember,
+        to member: ResolvedMember,
+        on shell: HostShell
+    ) async throws {
+        let moves = [
+            ("\(before.dataDirectory)/member", "\(member.dataDirectory)/member"),
+            (
+                self.old.effectiveWALDirectory(of: before),
+                self.new.effectiveWALDirectory(of: member)
+            ),
+        ]
+        for (source, destination) in moves where source != destination {
+            let isSame = (try? await shell.run("test", [source, "-ef", destination])) != nil
+            guard !isSame, try await shell.exists(source) else { continue }
+            throw ControlError(
+                "\(member.name) has its data in \(source) on \(shell.name); keep that directory, or run"
+                    + " tern stop \(member.name) -c \(self.new.name) and move it to \(destination) first",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Removes the units from the hosts that the lab is about to forget, and says what it did.
+    func leaveDroppedHosts() async throws -> [String] {
+        let kept = try self.new.installers().map(\.shell.host)
+        var notes: [String] = []
+        for installer in try self.old.installers()
+        where installer.isFormer && !kept.contains(installer.shell.host) {
+            let host = await HostComparison(installer)
+            guard host.failure == nil else {
+                notes.append(
+                    "warning: forgetting \(installer.shell.name), which cannot be reached; if it returns,"
+                        + " run systemctl disable --now \(self.old.targetName) there"
+                )
+                continue
+            }
+            notes += try await host.removeObsoleteUnits()
+            try await installer.uninstall()
+            if installer.shell.host != nil {
+                try await installer.shell.remove("\(self.old.hostDirectory)/pki")
+            }
+        }
+        return notes
+    }
+
+    /// A sentence for each way in which the cluster still differs from the file.
+    var notes: [String] {
+        let (cluster, file) = (self.new, self.new.original)
+        var notes = file.members.filter { cluster[$0.name] == nil }.map {
+            "note: \($0.name) is in the file, but is not a member; add it with tern add \($0.name) -c \(cluster.name)"
+        }
+        for member in cluster.members {
+            guard let described = file[member.name] else {
+                notes.append("note: \(member.name) is not in the file, and stays a member")
+                continue
+            }
+            let binary = cluster.store(of: member).binary
+            if binary != file.store(of: described).binary {
+                notes.append("note: \(member.name) stays on \(binary), to which it was upgraded")
+            }
+        }
+        if cluster.copiesBinary != nil, cluster.isOrWasInstalled, cluster.stores == self.old.stores
+        {
+            notes.append(
+                "note: the hosts keep their copies of the store; tern upgrade replaces them"
+            )
+        }
+        return notes
+    }
+}

@@ -1,0 +1,47 @@
+package import ClusterModel
+
+/// The state of one host's backups, under any launcher.
+package struct BackupHealth: Sendable {
+    package var isTimerRunning = true
+    /// Whether the last attempt failed.
+    package var hasFailed = false
+    /// The time since the newest backup, or without one since the timer's start.
+    package var age: Duration?
+    private let hasKeyLoss: Bool
+
+    /// `metrics` are the lines of the metrics file of `ternctl snapshot rotate`.
+    package init(metrics: [String]) {
+        self.hasKeyLoss = metrics.contains { line in
+            let name = line.prefix { $0 != "{" && $0 != " " }
+            let value = line.split(separator: " ").last.flatMap { Double($0) } ?? 0
+            return name == "tern_backup_key_loss" && value > 0
+        }
+    }
+
+    /// A sentence for each problem; `host` is nil for this machine.
+    package func warnings(for cluster: ResolvedCluster, on host: String?) -> [String] {
+        guard let schedule = cluster.backups else { return [] }
+        let place = host.map { " on \($0)" } ?? ""
+        let log =
+            cluster.usesSystemd
+            ? "the journal of \(cluster.backupServiceName)"
+            : "\(cluster.stateDirectory)/supervisor.log"
+        var warnings: [String] = []
+        if !self.isTimerRunning {
+            warnings.append(
+                "the backup timer\(place) is stopped; start it with tern up \(cluster.name)"
+            )
+        } else if self.hasFailed {
+            warnings.append("the timer's last backup failed\(place); see \(log)")
+        } else if let age = self.age, age > schedule.ageMax {
+            warnings.append("the timer\(place) has saved no backup for three periods; see \(log)")
+        }
+        if self.hasKeyLoss {
+            warnings.append(
+                "the backups\(place) have lost most of their keys; \(log) names the kept backup that"
+                    + " has them. Restore it, or rename it to end this warning"
+            )
+        }
+        return warnings
+    }
+}

@@ -1,0 +1,71 @@
+import ClusterModel
+import Clusters
+
+/// The steps that remove a host's differences. None touches the process or the data of a current member.
+///
+/// Each returns a sentence for every change.
+extension HostComparison {
+    /// Stops and deletes the obsolete units, and moves the data of their members aside.
+    package func removeObsoleteUnits() async throws -> [String] {
+        guard !self.obsoleteUnits.isEmpty else { return [] }
+        let (cluster, shell) = (self.installer.cluster, self.installer.shell)
+        var changes = self.obsoleteUnits.map { "removed \($0) from \(shell.name)" }
+        try await shell.run(
+            self.installer.script(stopping: self.obsoleteUnits),
+            for: "stopping obsolete units",
+            within: HostShell.longLimit
+        )
+        let used = self.installer.members.flatMap(cluster.storage(of:))
+        let removed = self.installer.absentMembers.filter {
+            self.obsoleteUnits.contains(cluster.unitName(of: $0))
+        }
+        for path in removed.flatMap(cluster.storage(of:))
+        where !used.contains(where: { "\($0)/".hasPrefix("\(path)/") }) {
+            // A mount point cannot be renamed, and does no harm where it is.
+            guard let aside = try? await shell.moveAside(path) else { continue }
+            changes.append("kept the old data in \(aside) on \(shell.name)")
+        }
+        if self.obsoleteUnits.contains(cluster.backupTimerName) {
+            // The cluster may be restored before this host has a timer again.
+            // Its own members tell the place of its backups, which differs between local and remote hosts.
+            var own = cluster
+            own.members = self.installer.members + self.installer.absentMembers
+            try await UnitInstaller(own, on: shell).endBackupSeries()
+            try await shell.remove(own.backupMetricsPath)
+            changes.append("kept the backups in \(own.snapshotDirectory) on \(shell.name)")
+        }
+        // The files go last, so that an interrupted removal is found again.
+        try await shell.run(
+            self.installer.script(removing: self.obsoleteUnits),
+            for: "removing obsolete units"
+        )
+        return changes
+    }
+
+    /// Writes the wrong units from `directory`, and enables the cluster.
+    package func writeUnits(from directory: String) async throws -> [String] {
+        let (installer, host) = (self.installer, self.installer.shell.name)
+        guard !self.wrongUnits.isEmpty || self.isDisabled else { return [] }
+        // A host that has lost a unit may lack the certificates and the program too.
+        try await installer.install(installer.files(from: directory), replacesPrograms: false)
+        try await installer.reload()
+        let written = self.wrongUnits.map { unit in
+            let extra = (self.extraSettings[unit] ?? []).map {
+                "\n    dropped \($0.drop(while: \.isWhitespace))"
+            }
+            return "wrote \(unit) on \(host)\(extra.joined())"
+        }
+        return written
+            + (self.isDisabled ? ["enabled the units on \(host)"] : [])
+    }
+
+    /// Starts the backup timer, and the target of an installed cluster.
+    package func startUnits() async throws -> [String] {
+        let installer = self.installer
+        guard self.failure == nil, !installer.isFormer else { return [] }
+        if installer.isPersistent { try await installer.startTarget() }
+        guard let backups = self.backups, !backups.isTimerRunning else { return [] }
+        try await installer.startBackupTimer()
+        return ["started the backup timer on \(installer.shell.name)"]
+    }
+}

@@ -1,0 +1,30 @@
+package import ClusterModel
+import Clusters
+
+extension UnitInstaller {
+    /// The reason why the host could not run a member with its flags, or take backups; nil if it can.
+    package func obstacleToStarting(_ member: ResolvedMember) async throws -> String? {
+        let store = self.cluster.store(of: member)
+        var checks = [self.backupObstacleScript]
+        if let user = self.cluster.systemd.user.map({ ShellWord.quoted($0) }) {
+            checks.append(
+                "id \(user) >/dev/null 2>&1 || echo there is no user \(user)'; create it'"
+            )
+        }
+        if self.cluster.hasBuiltInStore {
+            if self.cluster.executable(of: member) == store.binary {
+                let trial = ShellWord.line([store.binary] + store.trialArguments(for: member))
+                checks.append("output=$(\(trial) 2>&1) || printf '%s\\n' \"$output\"")
+            } else if let objection = try store.objection(to: member) {
+                return "\(store.binary) rejects the flags of \(member.name): \(objection)"
+            }
+        }
+        let output = try await self.shell.run(
+            checks.joined(separator: "\n"),
+            for: "checking \(member.name)"
+        )
+        return output.split(separator: "\n").first.map {
+            "\(member.name) cannot run on \(self.shell.name): \($0)"
+        }
+    }
+}

@@ -1,0 +1,113 @@
+import Platform
+import TestSupport
+import Testing
+
+/// Changes and repairs of installed clusters. `scripts/accept operator` draws many more.
+@Suite(.serialized) struct InstalledClusterTests {
+    @Test func `a drawn sequence of commands and accidents keeps the data`() async throws {
+        let result = try await BuiltTool.run(
+            "\(BuiltTool.repository())/scripts/acceptance/operator_sequences.py",
+            [Files.parent(of: BuiltTool.path("tern")), Files.parent(of: ToolLookup.etcd())]
+                + ["--first=4", "--count=1", "--steps=4"],
+            limit: .seconds(600)
+        )
+        if result.status == 77 { try Test.cancel("needs a private systemd: \(result.output)") }
+        #expect(result.status == 0, "\(result.output)\(result.errors)")
+    }
+
+    @Test func `backups follow a link, resume with tern up, and show their failure`() async throws {
+        try await TestBed.system.run(
+            #"""
+            cluster 'members: 1' 'store: {kind: tern}' 'backups: {every: 1s, keepDaily: 2}' >lab.yaml
+            home=state/tern/clusters/lab
+            mkdir -p $home/tern-backups /srv/safe && ln -s /srv/safe $home/tern-backups/snapshots
+            status_shows() { exits 0 status && shows "$1"; }
+            exits 0 units install lab.yaml
+            await test -e /srv/safe/latest.db
+            exits 0 down lab
+            status_shows 'backup timer is stopped'
+            exits 0 up lab
+            systemctl is-active tern-lab.backup.timer
+            exits 0 restore @latest --yes
+
+            mount --bind -o ro /srv/safe /srv/safe
+            kill -9 "$(supervisor)"
+            await status_shows 'last backup failed'
+            umount --lazy /srv/safe
+
+            exits 0 units uninstall lab
+            rm -r $home/data/n1
+            exits 3 up lab
+            shows 'the data of n1 is missing'
+            exits 0 restore @latest --yes
+            exits 64 down lab -v
+            exits 0 down lab -v --yes
+            ls -d $home/data/n1.old-*/member
+            """#
+        )
+    }
+
+    @Test func `a changed file risks neither the quorum, the data nor the release`() async throws {
+        try await TestBed.system.run(
+            #"""
+            file() { cluster 'systemd: {restartDelay: 0s}' "store: {binary: /srv/etcd, flags: {$1}}" \
+                "members: [{name: n1${2:-}}, {name: n2}, {name: n3}]" >lab.yaml; }
+            pids() { systemctl show --value -p MainPID tern-lab-n{1,2,3} | grep .; }
+            cp "$TERN_ETCD" /srv/etcd
+            file ''
+            exits 0 units install lab.yaml
+            pids >before
+
+            file '' ', dataDirectory: /srv/elsewhere'
+            exits 64 units install lab.yaml
+            shows 'n1 has its data in'
+            file 'heartbeat-interval: 5000'
+            exits 3 units install lab.yaml
+            shows 'No other member was stopped'
+            file ''
+            exits 0 units install lab.yaml
+            [ "$(pids | grep -cxFf before)" = 2 ]
+
+            pids >before
+            cp --remove-destination "$(command -v ternd)" /srv/etcd
+            file 'snapshot-count: 7'
+            exits 0 units install lab.yaml
+            shows 'n1 changes its release at its next start'
+            pids | diff before -
+            rm /srv/etcd
+            exits 0 status
+            shows 'n1 could not start again'
+            """#
+        )
+    }
+
+    @Test func `a restore leaves out a lost host, and removed hosts take no backups`() async throws
+    {
+        try await TestBed.hosts.run(
+            #"""
+            hosts "store: {kind: tern, binary: $(command -v ternd)}" 'backups: {every: 2s}' >lab.yaml
+            latest=/var/lib/tern-lab/lab/tern-backups/snapshots/latest.db
+            on_hosts 'rm -f /usr/bin/ternctl'
+            exits 3 doctor lab.yaml
+            shows 'ternctl is missing'
+            on_hosts "ln -s $(command -v ternctl) /usr/bin"
+            exits 0 units install lab.yaml
+            tern exec ternctl put key kept
+            await ssh host3 test -e $latest
+            exits 0 remove n3 --yes
+            ssh host3 '! systemctl is-active tern-lab.backup.timer'
+
+            exits 0 backup saved.db --yes
+            ssh host2 'systemctl stop ssh' || true
+            exits 3 restore saved.db --yes
+            shows 'add --force to remove n2'
+            exits 0 restore saved.db --yes --force
+            [ "$(tern exec ternctl get key --print-value-only)" = kept ]
+
+            exits 0 add n3 --learner
+            tern exec ternctl put key after-the-restore
+            await ssh host3 grep -q after-the-restore $latest
+            """#
+        )
+    }
+}
