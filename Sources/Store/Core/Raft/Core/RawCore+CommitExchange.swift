@@ -12,6 +12,8 @@ import PlantedBugs
 ///                 commit index   term of that entry
 ///     request     commit         rejectHint
 ///     response    commit         logTerm
+///
+/// A granted pre-vote has the term that was asked for, so it carries the sender's own term in `rejectHint`.
 extension RawCore {
     /// Sends a vote request or response with this member's commit index.
     mutating func sendWithCommit(_ message: consuming Message) {
@@ -23,6 +25,7 @@ extension RawCore {
         message.commit = self.log.committed
         let term = self.log.term(at: self.log.committed) ?? 0
         if message.isVoteRequest { message.rejectHint = term } else { message.logTerm = term }
+        if message.type == .preVoteResp, !message.reject { message.rejectHint = self.term }
         self.send(message)
     }
 
@@ -48,9 +51,8 @@ extension RawCore {
         else { return }
         if self.role != .follower { self.abandonCampaign() }
         // A leader of a term before the sender's may lack these entries, and must not be followed any more.
-        let senderTermMax = message.type == .preVote ? message.term - 1 : message.term
-        if senderTermMax > self.term {
-            self.becomeFollower(term: senderTermMax, leader: 0)
+        if message.senderTermMax > self.term {
+            self.becomeFollower(term: message.senderTermMax, leader: 0)
             self.electionEvents.append(.termAdvanced(term: self.term, sender: message.from))
         }
         self.log.commit(to: message.commit)
@@ -60,4 +62,13 @@ extension RawCore {
 extension Message {
     var isVoteRequest: Bool { self.type == .vote || self.type == .preVote }
     var isVoteResponse: Bool { self.type == .voteResp || self.type == .preVoteResp }
+
+    /// The sender's term, or an upper bound if the message does not tell it.
+    fileprivate var senderTermMax: UInt64 {
+        switch self.type {
+        case .preVote: self.term - 1
+        case .preVoteResp where !self.reject && self.rejectHint > 0: self.rejectHint
+        default: self.term
+        }
+    }
 }

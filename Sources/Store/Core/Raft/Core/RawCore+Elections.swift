@@ -29,7 +29,7 @@ extension RawCore {
         }
     }
 
-    private mutating func drawElectionTimeout() {
+    mutating func drawElectionTimeout() {
         let ticks = self.options.electionTicks
         self.electionTimeout = ticks + self.random.below(ticks)
     }

@@ -10,6 +10,8 @@ import PlantedBugs
 extension RawCore {
     mutating func followLeader(_ message: Message) {
         self.electionElapsed = 0
+        // The fixed wait of `awaitNextCampaign` would make members campaign at the same time.
+        if self.electionTimeout >= 2 * self.options.electionTicks { self.drawElectionTimeout() }
         self.suspectsLeader = false
         self.setLeader(message.from)
         switch message.type {

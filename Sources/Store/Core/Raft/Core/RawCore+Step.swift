@@ -48,6 +48,9 @@ extension RawCore {
         case .preVoteResp where !message.reject:
             // A granted poll carries the term that the candidate would have.
             break
+        case .preVoteResp where self.isInLease && !self.configuration.isVoter(message.from):
+            // It only announces its commit index, which is no reason to depose a leader.
+            return false
         case .app, .heartbeat, .snap:
             self.becomeFollower(term: message.term, leader: message.from)
         default:

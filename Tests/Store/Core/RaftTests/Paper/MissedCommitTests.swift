@@ -66,6 +66,25 @@ import Testing
         #expect(response.reject && nodes[0].commitIndex == 1 && nodes[0].role == .follower)
     }
 
+    @Test func `a granted pre-vote passes on the commit and raises no term`() throws {
+        let nodes = [1, 2].map { id in member(id, voters: [1, 2, 3, 4, 5]) { $0.preVote = true } }
+        self.replicate(self.removal, to: nodes[0], commit: 0)
+        self.replicate(self.removal, to: nodes[1], commit: 1)
+        for node in nodes { node.campaign() }
+        nodes[1].work()
+        let request = try #require(nodes[0].work().first { $0.to == 2 })
+        let response = try #require(nodes[1].hear(request).first)
+        nodes[0].step(response)
+        #expect(!response.reject && nodes[0].commitIndex == 1 && nodes[0].term == 1)
+    }
+
+    @Test func `the announcement of a stranger does not end a leader's term`() {
+        let node = member(1) { $0.checkQuorum = true }
+        self.replicate(self.promotion, to: node, commit: 0)
+        node.hear(Message(type: .preVoteResp, to: 1, from: 9, term: 7, reject: true))
+        #expect(node.term == 1)
+    }
+
     @Test func `without pre-votes, a new voter overtakes the term of one that never asks it`() {
         let nodes = [1, 4].map { id in
             member(id, voters: [1, 3], learners: [4]) { $0.preVote = false }
