@@ -5,6 +5,8 @@ package struct BackupSchedule: Codable, Hashable, Sendable {
     package var keep = 24
     /// The number of days of which one backup is kept besides; nil for none.
     package var keepDaily: Int?
+    /// The prefixes of keys whose deletion is no loss; nil for the default of `ternctl`.
+    package var churnPrefixes: [String]?
 
     package init() {}
 

@@ -48,6 +48,7 @@ import Testing
         changes["data"] = "data: 1MB"
         changes["backups.every"] = "backups: {every: 7s}"
         changes["backups.keepDaily"] = "backups: {keepDaily: 7}"
+        changes["backups.churnPrefixes"] = "backups: {churnPrefixes: [/jobs/]}"
         changes["backups.keep"] = "backups: {keep: 7}"
         changes["zones"] = "zones: {names: [a]}"
         changes["realCluster"] = "realCluster: {servesKubernetes: true}"

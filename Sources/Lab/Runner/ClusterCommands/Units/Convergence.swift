@@ -26,15 +26,19 @@ struct Convergence: Sendable {
         try await self.directory.convergeUnits(of: units.cluster, on: units.hosts).forEach(
             self.progress
         )
-        // The backups come first, because they matter most when a member fails to start.
-        var timerFailure: (any Error)?
-        for host in units.hosts {
-            do { try await host.startUnits().forEach(self.progress) } catch { timerFailure = error }
+        do { try await self.startMembers(units) } catch {
+            // Backups matter most when a member fails to start.
+            try? await self.startTimers(units)
+            throw error
         }
-        try await self.startMembers(units)
+        try await self.startTimers(units)
         if let loss = units.loss { throw ControlError(loss) }
         try await self.restartOutdatedMembers(units)
-        if let timerFailure { throw timerFailure }
+    }
+
+    private func startTimers(_ units: UnitStatus) async throws {
+        let tasks = units.hosts.map { host in Task { try await host.startUnits() } }
+        try await tasks.values().joined().forEach(self.progress)
     }
 
     private func checkCanBegin(_ units: UnitStatus) async throws {

@@ -37,6 +37,16 @@ extension BackupSchedule {
             read: { $0.keepDaily = $1.integer == 0 ? nil : $1.integer },
             write: { $0.keepDaily.map { .integer($0) } }
         )
+        keys.add(
+            "churnPrefixes",
+            .list(
+                .text(YAMLText("a key prefix", pattern: "[^,\"]+", rule: "no commas or quotes")),
+                count: 1...100
+            ),
+            "Prefixes of short-lived keys, whose deletion is no loss. Default: /registry/events/.",
+            read: { $0.churnPrefixes = $1.words },
+            write: { $0.churnPrefixes.map { .strings($0) } }
+        )
     }
 }
 

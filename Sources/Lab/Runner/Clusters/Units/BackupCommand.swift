@@ -26,6 +26,9 @@ package struct BackupCommand: Sendable {
             ),
         ]
         if let days = schedule.keepDaily { flags.append(ServerFlag("keep-daily", "\(days)")) }
+        if let prefixes = schedule.churnPrefixes {
+            flags.append(ServerFlag("churn-prefix", prefixes.joined(separator: ",")))
+        }
         flags += named.map { ServerFlag($0.name, $0.path) }
         if let settings = cluster.clientSettings(for: first), !settings.verifiesServers {
             flags.append(ServerFlag("insecure-skip-tls-verify", "true"))

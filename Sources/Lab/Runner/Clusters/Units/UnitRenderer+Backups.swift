@@ -26,12 +26,12 @@ extension UnitRenderer {
             "NoNewPrivileges=yes",
         ]
         if self.cluster.systemd.isHardened, self.cluster.launcher != .systemdUser {
-            // systemd resolves each path, and the second may be a link to another disk.
-            let paths = [directory, self.cluster.snapshotDirectory].map {
-                UnitText.listItem("-" + $0)
-            }
+            // The snapshots may be a link to another disk. In ReadWritePaths=, systemd would drop their path
+            // as redundant before it resolves the link.
+            let snapshots = UnitText.bindPath("-" + self.cluster.snapshotDirectory)
             lines += [
-                "ProtectSystem=strict", "ReadWritePaths=\(paths.joined(separator: " "))",
+                "ProtectSystem=strict", "ReadWritePaths=\(UnitText.listItem("-" + directory))",
+                "BindPaths=\(snapshots)",
                 "CapabilityBoundingSet=CAP_DAC_OVERRIDE",
             ]
         }

@@ -12,6 +12,12 @@ package enum UnitText {
         Self.quoted(Self.doubling("%", in: item))
     }
 
+    /// A path of `BindPaths=`, where a colon outside quotes would end it.
+    static func bindPath(_ path: String) -> String {
+        let item = Self.listItem(path)
+        return item.hasPrefix("\"") ? item : "\"\(item)\""
+    }
+
     /// A value that takes the whole line, such as `Description=` or `WorkingDirectory=`.
     package static func line(_ text: String) -> String {
         Self.doubling("%", in: text)

@@ -18,7 +18,7 @@ import Testing
     @Test func `backups follow a link, resume with tern up, and show their failure`() async throws {
         try await TestBed.system.run(
             #"""
-            cluster 'members: 1' 'store: {kind: tern}' 'backups: {every: 1s, keepDaily: 2}' >lab.yaml
+            cluster 'members: 1' 'store: {kind: tern}' 'backups: {every: 1s, keepDaily: 2, churnPrefixes: [/a/, /b/]}' >lab.yaml
             home=state/tern/clusters/lab
             mkdir -p $home/tern-backups /srv/safe && ln -s /srv/safe $home/tern-backups/snapshots
             status_shows() { exits 0 status && shows "$1"; }
