@@ -54,6 +54,7 @@ package struct ClusterUp: Sendable {
         let begun = ContinuousClock.now
         try self.request.checkIsUnclaimed(directory)
         if self.request.installs {
+            try await directory.awaitStartingSupervisor()
             try await self.detach(from: directory)
         } else {
             try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)

@@ -84,8 +84,8 @@ import Testing
         try Files.makeDirectories(withoutData.members[0].dataDirectory)
         let told = #expect(throws: YAMLError.self) { try spec.running(.tern).resolve(later) }
         let sentence =
-            "cluster lab has data of etcd, and would run on tern; give --store etcd, or change the"
-            + " running cluster with tern upgrade @all --store tern -c lab"
+            "cluster lab has data of etcd, and would run on tern; give --store etcd, or run tern up"
+            + " lab and then tern upgrade @all --store tern -c lab"
         // What the command line says stands nowhere in the file.
         #expect(told?.description == sentence)
         let other = try ClusterSpec(

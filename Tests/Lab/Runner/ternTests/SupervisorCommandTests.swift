@@ -513,8 +513,8 @@ import Testing
             #expect(data.status == 64)
             #expect(
                 data.errors
-                    == "tern: cluster one has data of etcd, and would run on tern; give --store etcd, or change"
-                    + " the running cluster with tern upgrade @all --store tern -c one\n"
+                    == "tern: cluster one has data of etcd, and would run on tern; give --store etcd, or run"
+                    + " tern up one and then tern upgrade @all --store tern -c one\n"
             )
             let odd = try await shell.tern("up", "--nodes", "3", "--name", "one")
             #expect(odd.status == 64)

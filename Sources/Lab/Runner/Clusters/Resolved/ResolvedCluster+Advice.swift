@@ -7,7 +7,7 @@ extension ResolvedCluster {
     package func upgradeAdvice(to store: StoreChoice) -> String {
         guard self.hasBuiltInStore, store.kind.has(.likeEtcd) else { return "use another name" }
         let option = store.version == nil ? "--store \(store)" : "--binary PATH"
-        return "change the running cluster with tern upgrade @all \(option) -c \(self.name)"
+        return "run tern up \(self.name) and then tern upgrade @all \(option) -c \(self.name)"
     }
 
     /// The way to go on when a majority of the voters is gone for good, as a clause.

@@ -73,6 +73,14 @@ extension ClusterDirectory {
         }
     }
 
+    /// Waits while a supervisor holds the lock but has no record yet, as while it connects to the hosts.
+    package func awaitStartingSupervisor() async throws {
+        guard Files.exists(self.lockPath) else { return }
+        try await pollUntil(within: .seconds(60)) {
+            try self.isSupervised || FileLock.take(self.lockPath) != nil
+        }
+    }
+
     /// Starts a supervisor for installed units, and gives it a moment to observe the members.
     private func attach() async throws {
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
@@ -80,6 +88,7 @@ extension ClusterDirectory {
             _ = try await SupervisorProcess.start(in: self, ownership: .detached)
         } catch {
             // Another command may have been faster.
+            try await self.awaitStartingSupervisor()
             guard self.isSupervised else { throw error }
         }
         try await pollUntil(within: .seconds(3)) {
