@@ -158,6 +158,8 @@ class Operator:
             warns_if(member.name in self.wiped, rf"data of [n\d, ]*\b{member.name}\b")
             if has_file:
                 warns_if(bool(member.pid) and not self.has_settings(member.command), f"{member.name} .* old settings")
+        if status["leader"] in site.members:
+            require(site.members[status["leader"]].host not in site.lost, "the status names a lost leader")
         if site.has_quorum:
             leader = site.members.get(status["leader"])
             require(leader and site.leads(leader), f"the status names the leader '{status['leader']}'")

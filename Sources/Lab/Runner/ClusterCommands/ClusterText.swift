@@ -64,7 +64,10 @@ package enum ClusterText {
     private static func leadership(_ status: ClusterStatus) -> String {
         if self.lockout(status) != nil { return "leader unknown" }
         guard status.reportsLeader else { return "leader not reported" }
-        guard !status.leader.isEmpty else { return "no leader" }
+        guard !status.leader.isEmpty else {
+            let hasLostHost = status.processes.contains { $0.hostProblem != nil }
+            return hasLostHost ? "leader unknown" : "no leader"
+        }
         return "\(status.leader) leads" + (status.hasTerms ? " in term \(status.term)" : "")
     }
 

@@ -2,6 +2,7 @@ import Clusters
 package import ClusterModel
 package import Faults
 import Glibc
+import Launchers
 import Platform
 package import Supervision
 import TerminalText
@@ -23,11 +24,25 @@ package struct Consent: Sendable {
     package func require(for fault: Fault, in directory: ClusterDirectory) throws {
         guard let cluster = try directory.cluster() else { return }
         if cluster.protectsData, fault.has(.discardsData) {
-            try self.require("Run \(fault), and move the old data aside", on: cluster)
+            let risks = Self.risks(of: fault, on: cluster).map { ", \($0)" }.joined()
+            try self.require("Run \(fault)\(risks), and move the old data aside", on: cluster)
         } else if cluster.isInstalled == true, !Files.exists(directory.consentPath) {
-            try self.require("Inject faults, starting with \(fault)", on: cluster)
+            try self.require("Allow faults and operations, starting with \(fault)", on: cluster)
             try Files.writeAtomically([], to: directory.consentPath)
         }
+    }
+
+    private static func risks(of fault: Fault, on cluster: ResolvedCluster) -> [String] {
+        var risks: [String] = []
+        if fault.requirements.contains(.backupTimer), BackupHealth(local: cluster).hasKeyLoss {
+            risks.append(
+                "although it lacks most keys of an earlier backup in \(cluster.snapshotDirectory)"
+            )
+        }
+        if fault.has(.startsEpoch), fault.isForced, cluster.usesSystemd {
+            risks.append("remove the members whose hosts cannot be reached")
+        }
+        return risks
     }
 
     /// Asks before the lab stops units that it did not render.

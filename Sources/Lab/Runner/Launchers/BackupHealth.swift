@@ -1,4 +1,5 @@
 package import ClusterModel
+import Platform
 
 /// The state of one host's backups, under any launcher.
 package struct BackupHealth: Sendable {
@@ -7,7 +8,8 @@ package struct BackupHealth: Sendable {
     package var hasFailed = false
     /// The time since the newest backup, or without one since the timer's start.
     package var age: Duration?
-    private let hasKeyLoss: Bool
+    /// Whether a backup is protected, because the store has lost most of its keys.
+    package let hasKeyLoss: Bool
 
     /// `metrics` are the lines of the metrics file of `ternctl snapshot rotate`.
     package init(metrics: [String]) {
@@ -16,6 +18,13 @@ package struct BackupHealth: Sendable {
             let value = line.split(separator: " ").last.flatMap { Double($0) } ?? 0
             return name == "tern_backup_key_loss" && value > 0
         }
+    }
+
+    /// Reads the metrics on this machine, unless their series has ended.
+    package init(local cluster: ResolvedCluster) {
+        let hasSeries = cluster.backsUpLocally && Files.exists(cluster.backupSeriesPath)
+        let metrics = hasSeries ? (try? Files.readText(cluster.backupMetricsPath)) ?? "" : ""
+        self.init(metrics: metrics.split(separator: "\n").map(String.init))
     }
 
     /// A sentence for each problem; `host` is nil for this machine.
@@ -38,8 +47,8 @@ package struct BackupHealth: Sendable {
         }
         if self.hasKeyLoss {
             warnings.append(
-                "the backups\(place) have lost most of their keys; \(log) names the kept backup that"
-                    + " has them. Restore it, or rename it to end this warning"
+                "the backups\(place) have lost most of their keys; each backup names the kept file that"
+                    + " has them, as in \(log). Restore that file, or rename it, and the next backup ends this warning"
             )
         }
         return warnings

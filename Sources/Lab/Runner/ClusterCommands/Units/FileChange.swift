@@ -93,8 +93,10 @@ struct FileChange: Sendable {
     /// A sentence for each way in which the cluster still differs from the file.
     var notes: [String] {
         let (cluster, file) = (self.new, self.new.original)
+        // A second voter would stop the cluster until it has joined.
+        let asLearner = cluster.voters.count == 1 ? " --learner, and then promote it" : ""
         var notes = file.members.filter { cluster[$0.name] == nil }.map {
-            "note: \($0.name) is in the file, but is not a member; add it with tern add \($0.name) -c \(cluster.name)"
+            "note: \($0.name) is in the file, but is not a member; add it with tern add \($0.name) -c \(cluster.name)\(asLearner)"
         }
         for member in cluster.members {
             guard let described = file[member.name] else {

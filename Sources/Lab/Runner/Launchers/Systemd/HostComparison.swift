@@ -146,7 +146,7 @@ package struct HostComparison: Sendable {
         for member in self.membersToRestart {
             let remedy =
                 self.installer.cluster.hasQuorum(without: [member])
-                ? "tern up \(name) restarts it if the others serve, and tern restart \(member) -c \(name) in any case"
+                ? "tern up \(name) restarts it once the others serve"
                 : "tern restart \(member) -c \(name) applies the new ones, and interrupts the service"
             warnings.append("\(member) runs with its old settings; \(remedy)")
         }

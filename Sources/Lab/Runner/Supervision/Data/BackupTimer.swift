@@ -65,9 +65,7 @@ package actor BackupTimer {
         at now: ContinuousClock.Instant = .now
     ) -> String? {
         guard !cluster.usesSystemd, let lastProgress = self.lastProgress else { return nil }
-        let hasSeries = Files.exists(cluster.backupSeriesPath)
-        let metrics = hasSeries ? (try? Files.readText(cluster.backupMetricsPath)) ?? "" : ""
-        var health = BackupHealth(metrics: metrics.split(separator: "\n").map(String.init))
+        var health = BackupHealth(local: cluster)
         health.hasFailed = self.hasFailed
         health.age = lastProgress.duration(to: now)
         let warnings = health.warnings(for: cluster, on: nil)

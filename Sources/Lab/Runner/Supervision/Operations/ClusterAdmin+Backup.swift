@@ -22,8 +22,13 @@ extension ClusterAdmin {
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
         if file == Fault.latestBackup {
-            let name = try await BackupTimer.backUp(self.roster.cluster).name
-            return .result("cluster", "has the verified backup \(name)")
+            let cluster = await self.roster.cluster
+            let (name, output) = try await BackupTimer.backUp(cluster)
+            let lines = output.split(separator: "\n").joined(separator: "; ")
+            let loss =
+                BackupHealth(local: cluster).hasKeyLoss
+                ? ", which lacks most earlier keys: \(lines)" : ""
+            return .result("cluster", "has the verified backup \(name)\(loss)")
         }
         guard let path = try OutputFile.replaceablePath(self.path(ofBackup: file)) else {
             throw ControlError("\(file) is not a regular file", exitCode: 64)

@@ -1,3 +1,4 @@
+import LabPlatform
 import Launchers
 import Chaos
 import ClusterModel
@@ -24,6 +25,13 @@ extension ClusterAdmin {
         guard await self.healthyMembers().isEmpty else { return }
         guard !self.isOwnedByRun else { throw FaultNotReady("the cluster has no quorum") }
         let cluster = await self.roster.cluster
+        // The lab's own connections need a moment after a host has returned.
+        if cluster.members.contains(where: { !$0.isLocal }) {
+            let hasQuorum = await pollUntil(within: .seconds(5)) {
+                await !self.healthyMembers().isEmpty
+            }
+            if hasQuorum { return }
+        }
         throw FaultNotReady(
             "the cluster has no quorum; start its members with tern up \(cluster.name), or heal its"
                 + " faults. If they are lost for good, \(cluster.restoreAdvice)"

@@ -36,7 +36,11 @@ extension Supervisor {
             return (leader.member, leader.term)
         }
         let seen = self.observer.leader
-        let isGone = snapshots.contains { $0.member == seen.member && $0.isKnownToBeDown }
+        let process = snapshots.first { $0.member == seen.member }
+        let isFollowed = census.own.contains { $0.isReachable && $0.leaderID != 0 }
+        // Only answers can show that a member on a lost host still leads.
+        let isUnconfirmed = process?.hostProblem != nil && !isFollowed
+        let isGone = isUnconfirmed || process?.isKnownToBeDown ?? false
         if !isGone, !seen.member.isEmpty { return (seen.member, seen.term) }
         // Restored members that have no leader yet are below the observer's term.
         let term = census.own.filter(\.isReachable).map(\.term).max() ?? seen.term

@@ -28,6 +28,14 @@ import Testing
             status_shows 'backup timer is stopped'
             exits 0 up lab
             systemctl is-active tern-lab.backup.timer
+            tern exec ternctl put key value
+            exits 0 backup @latest --yes
+            tern exec ternctl del key
+            exits 0 backup @latest
+            shows Kept
+            status_shows 'lost most of their keys'
+            exits 64 restore @latest
+            shows 'lacks most keys'
             exits 0 restore @latest --yes
 
             mount --bind -o ro /srv/safe /srv/safe
