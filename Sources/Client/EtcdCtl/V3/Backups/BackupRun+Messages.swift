@@ -25,7 +25,9 @@ extension BackupRun {
         for path in self.deletedPaths { Console.print("Deleted \(path)") }
         for entry in series?.protectedEntries ?? [] {
             let path = self.directory.path(of: entry.name)
-            Console.print("Kept \(path), because the store lost \(entry.lostKeys) of its keys")
+            Console.print(
+                "Kept \(path), because the store lost at least \(entry.lostKeys) of its keys"
+            )
         }
     }
 
@@ -45,7 +47,10 @@ extension BackupRun {
             let loss =
                 "the store has lost \(lost) of the \(total) keys in \(self.directory.path(of: name))"
             guard isProtected else { return loss }
-            return "\(loss), so that backup is kept; rename it to end the alert"
+            return """
+                \(loss), so that backup is kept; rename it to end the alert, and name short-lived \
+                keys with --churn-prefix
+                """
         case .protectionEnded(let name):
             return """
                 only the \(BackupSeries.protectedMax) largest losses are protected; to keep \
@@ -60,7 +65,7 @@ extension BackupRun {
             let failure = "no member sent a valid, up-to-date snapshot; \(problem)"
             guard let survivor else { return failure }
             return """
-                \(failure); without a quorum, `ternctl snapshot save FILE --endpoints \(survivor)` \
+                \(failure); `ternctl snapshot save FILE --endpoints \(survivor)` \
                 still saves that member's data, which may lack the last writes
                 """
         case .disagreement(let summary):
