@@ -123,7 +123,9 @@ extension ResolvedCluster {
 }
 
 extension ResolvedMember {
-    /// The setting with which `ternd` reports another version than 3.6. An upgrade may add it.
+    /// The setting with which `ternd` reports another version than 3.6.
+    ///
+    /// An upgrade may add it.
     package static let compatibilitySetting = "compat-version"
 
     fileprivate func hasSameUnit(as other: ResolvedMember) -> Bool {

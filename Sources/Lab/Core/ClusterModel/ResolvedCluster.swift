@@ -27,7 +27,9 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var openFilesCeiling: Int?
     /// The members according to the cluster file that was last applied; nil while they equal `members`.
     package var originalMembers: [ResolvedMember]?
-    /// The members that operations have removed. A host that was lost at the time still has their units.
+    /// The members that operations have removed.
+    ///
+    /// A host that was lost at the time still has their units.
     package var removedMembers: [ResolvedMember]?
     /// The operation in progress, which `tern up` completes if the supervisor dies.
     package var pendingOperation: PendingOperation?

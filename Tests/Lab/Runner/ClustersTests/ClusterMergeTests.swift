@@ -4,7 +4,9 @@ import Clusters
 import Testing
 import YAMLFiles
 
-/// A changed file on an installed cluster that operations have changed too. No host is contacted.
+/// A changed file on an installed cluster that operations have changed too.
+///
+/// No host is contacted.
 @Suite struct ClusterMergeTests {
     private static let ternd = MemberStore(kind: .tern, binary: "/usr/bin/ternd", version: "3.6.14")
 

@@ -82,7 +82,9 @@ struct Convergence: Sendable {
             .forEach(self.progress)
     }
 
-    /// Restarts them one at a time. The leader goes last, so that there is only one election.
+    /// Restarts them one at a time.
+    ///
+    /// The leader goes last, so that there is only one election.
     private func restartOutdatedMembers(_ before: UnitStatus) async throws {
         guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
         let hosts = try await HostComparison.all(of: before.cluster)

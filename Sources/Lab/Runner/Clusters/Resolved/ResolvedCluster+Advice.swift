@@ -23,7 +23,9 @@ extension ResolvedCluster {
         self.voters.count { !names.contains($0.name) } * 2 > self.voters.count
     }
 
-    /// The way to go on without these hosts, as a clause. `unusable` members do not count for the quorum.
+    /// The way to go on without these hosts, as a clause.
+    ///
+    /// `unusable` members do not count for the quorum.
     package func adviceForLoss(of hosts: [String], besides unusable: [String] = []) -> String {
         let lost = self.members.filter { hosts.contains($0.host) }.map(\.name)
         let retry = "retry when ssh works again"

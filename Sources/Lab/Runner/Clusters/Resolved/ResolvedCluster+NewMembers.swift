@@ -54,7 +54,9 @@ extension ResolvedCluster {
         return member
     }
 
-    /// A copy that joins the cluster. An entry of the file gets the store that upgrades have brought.
+    /// A copy that joins the cluster.
+    ///
+    /// An entry of the file gets the store that upgrades have brought.
     private func joining(_ model: ResolvedMember) -> ResolvedMember {
         var member = model
         member.joins = true

@@ -9,7 +9,9 @@ package struct HostComparison: Sendable {
     private static let formerHostLimit = Duration.seconds(5)
 
     package let installer: UnitInstaller
-    /// The reason why the host could not be examined. Nothing else is known then.
+    /// The reason why the host could not be examined.
+    ///
+    /// Nothing else is known then.
     package private(set) var failure: String?
     /// Whether that is because ssh does not reach it.
     package private(set) var isLost = false

@@ -38,7 +38,9 @@ extension UnitInstaller {
         try await self.shell.run(script, for: "starting the backup timer")
     }
 
-    /// Makes the next backup the first of a new series. The earlier backups stay.
+    /// Makes the next backup the first of a new series.
+    ///
+    /// The earlier backups stay.
     package func endBackupSeries() async throws {
         // A backup in progress would write the old series again.
         let script = """

@@ -24,7 +24,9 @@ package struct UnitInstaller: Sendable {
             + [self.cluster.targetName, self.cluster.sliceName]
     }
 
-    /// The units that should exist. A former host keeps its target and slice, which start nothing.
+    /// The units that should exist.
+    ///
+    /// A former host keeps its target and slice, which start nothing.
     package var wantedUnits: [String] { self.isFormer ? [] : self.units }
 
     /// The units that the host may still have, and should not.

@@ -59,7 +59,9 @@ package actor BackupTimer {
         self.watch?.cancel()
     }
 
-    /// The problems of the supervisor's own timer. Under systemd, `HostComparison` asks the hosts instead.
+    /// The problems of the supervisor's own timer.
+    ///
+    /// Under systemd, `HostComparison` asks the hosts instead.
     package func warning(
         for cluster: ResolvedCluster,
         at now: ContinuousClock.Instant = .now

@@ -61,7 +61,9 @@ package struct ClusterDirectory: Hashable, Sendable {
     package var cleanupPath: String { "\(self.path)/cleanup-pending" }
     /// Exists from the start of a fault that fills the quota to its recovery: the alarm outlives the supervisor.
     package var quotaAlarmPath: String { "\(self.path)/quota-filled" }
-    /// Exists until most members of a new cluster have data. After that, a member without data has lost it.
+    /// Exists until most members of a new cluster have data.
+    ///
+    /// After that, a member without data has lost it.
     package var firstStartPath: String { "\(self.path)/first-start-pending" }
     /// Exists once the user has allowed faults on an installed cluster.
     package var consentPath: String { "\(self.path)/faults-allowed" }

@@ -18,7 +18,9 @@ actor Roster {
     private(set) var revisionsAtBackup: [String: Int64] = [:]
     /// The current step of a long operation, for people.
     private(set) var progress: String?
-    /// Whether the steps of the pending operation are running. If not, it has failed.
+    /// Whether the steps of the pending operation are running.
+    ///
+    /// If not, it has failed.
     private(set) var isOperating = false
     private var injector: FaultInjector?
     /// The ports of added members, held until the supervisor ends.

@@ -2,7 +2,9 @@ import Platform
 import TestSupport
 import Testing
 
-/// Changes and repairs of installed clusters. `scripts/accept operator` draws many more.
+/// Changes and repairs of installed clusters.
+///
+/// `scripts/accept operator` draws many more.
 @Suite(.serialized) struct InstalledClusterTests {
     @Test func `a drawn sequence of commands and accidents keeps the data`() async throws {
         let result = try await BuiltTool.run(
