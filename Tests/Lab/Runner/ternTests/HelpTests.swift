@@ -57,7 +57,7 @@ import Testing
             "cut": ["--one-way"], "isolate": ["--until"],
             "add": ["--learner", "--force"], "promote": ["--force"], "remove": ["--force"],
             "replace": ["--force"], "upgrade": ["--store", "--binary", "--force"],
-            "restore": ["--bump-revision", "--mark-compacted"],
+            "restore": ["--bump-revision", "--mark-compacted", "--force"],
             "lossy": ["--one-way"], "downgrade": ["--store", "--binary", "--force"],
             "force-new-cluster": ["--force"], "delay": ["--at"], "slow-disk": ["--file"],
             "full-disk": ["--file"], "failed-sync": ["--file"], "corrupt": ["--file", "--damage"],
