@@ -12,7 +12,10 @@ extension ClusterAdmin {
     func add(_ member: ResolvedMember) async throws -> ProbeResult {
         await self.injector.claim(member.name, for: self.faultID)
         do {
-            if await !self.isAwaited(member) { _ = try await self.register(member) }
+            if await !self.isAwaited(member) {
+                await self.startIfNeededForQuorum(member)
+                _ = try await self.register(member)
+            }
         } catch {
             // While the outcome is unknown it stays in the roster, from which `remove` can take it.
             if case .some(nil) = await self.entryIfKnown(of: member) {
@@ -105,6 +108,7 @@ extension ClusterAdmin {
         if await self.isAwaited(member) {
             _ = try await self.startAndCatchUp(member)
         }
+        await self.startIfNeededForQuorum(member)
         let current = try await self.listedID(of: member)
         var aside: String?
         if current == nil || current == formerID {
@@ -159,6 +163,17 @@ extension ClusterAdmin {
                 as UInt64??
         }
         return id != nil
+    }
+
+    /// Starts the second of two voters while there is no leader.
+    ///
+    /// After a restart, the first answers no client until it has a quorum, so the member list is unknown.
+    /// A member that turns out not to be listed only exits.
+    private func startIfNeededForQuorum(_ member: ResolvedMember) async {
+        guard await self.roster.cluster.voters.count == 2, member.isLearner != true,
+            (try? await self.leader()) == nil
+        else { return }
+        try? await self.injector.start(member.name)
     }
 
     private func entryIfKnown(of member: ResolvedMember) async -> Member?? {
