@@ -66,10 +66,12 @@ extension InitCommand {
             - -c
             - |
               import json, os, socket, sys
-              from xmlrpc.client import ServerProxy
+              from xmlrpc.client import ServerProxy, Transport
 
               leader = os.environ["TERN_ADDRESSES_DB"].split(",")[0]
-              query = ServerProxy("http://" + leader + ":7000").query
+              transport = Transport()
+              transport.request = transport.single_request  # never repeat a write
+              query = ServerProxy("http://" + leader + ":7000", transport).query
               newest = "select value from t where key = ?1 order by rowid desc limit 1"
 
               def perform(op, key=None, value=None, expected=None, **rest):
