@@ -61,7 +61,7 @@ actor Supervisor {
         self.faults = try await SupervisedFaults.make(for: self.roster, isOwnedByRun: isOwnedByRun)
     }
 
-    /// Starts the members, unless they are installed; throws when one cannot be executed.
+    /// Starts the members, unless `tern up` must check them first; throws when one cannot be executed.
     ///
     /// An unfinished operation continues in the background, and starts its own members.
     func start() async throws {
