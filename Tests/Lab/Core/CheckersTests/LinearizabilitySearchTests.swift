@@ -1,7 +1,9 @@
 import Basics
+import CheckerSupport
 import Checkers
 import Foundation
 import Histories
+import TestSupport
 import Testing
 
 @Suite struct `A search for a legal order` {
@@ -45,7 +47,7 @@ import Testing
             return
         }
         #expect(witness.blocked == 2)
-        #expect(witness.longest == [0, 1])
+        #expect(witness.others == [0, 1])
     }
 
     @Test func `treats intervals that touch as concurrent`() {
@@ -86,7 +88,7 @@ import Testing
                 )
             )
         }
-        for number in 0..<12 { add(hard, .write(history.symbols.intern("\(number)")), 0, 1) }
+        for number in 0..<12 { add(hard, .write(history.symbols.intern("\(number % 2)")), 0, 1) }
         add(hard, .read(history.symbols.intern("nobody wrote this")), 2, 3)
         add(easy, .write(hard), 4, 5)
         add(easy, .read(nil), 6, 7)
@@ -102,8 +104,8 @@ import Testing
     private func hopeless(_ writes: Int, _ name: String, in history: inout ValueHistory) {
         let key = history.symbols.intern(name)
         for number in 0...writes {
-            let value = history.symbols.intern("\(number)")
             let isRead = number == writes
+            let value = history.symbols.intern(isRead ? "unwritten" : "\(number % 2)")
             history.operations.append(
                 ValueOperation(
                     source: history.operations.count,
@@ -119,9 +121,9 @@ import Testing
 
     @Test func `finishes one key before the next when they remember too much together`() {
         var history = ValueHistory()
-        for number in 0..<5 { self.hopeless(9, "hard \(number)", in: &history) }
-        self.hopeless(8, "easy", in: &history)
-        for (statesMax, expected) in [(100_000, "easy"), (2_400, "hard 0")] {
+        for number in 0..<5 { self.hopeless(11, "hard \(number)", in: &history) }
+        self.hopeless(9, "easy", in: &history)
+        for (statesMax, expected) in [(100_000, "easy"), (2_100, "hard 0")] {
             let verdict = LinearizabilitySearch(statesMax: statesMax).check(history)
             guard case .notLinearizable(let witness) = verdict else {
                 Issue.record("\(verdict)")
@@ -150,7 +152,7 @@ import Testing
 
     @Test func `gives up at its bound rather than guess`() {
         let history = self.history(
-            (0..<20).map { number in (0, 1, { .write($0.intern("\(number)")) }) }
+            (0..<20).map { number in (0, 1, { .write($0.intern("\(number % 2)")) }) }
                 + [(2, 3, { .read($0.intern("nobody wrote this")) })]
         )
         guard case .undecided = LinearizabilitySearch(statesMax: 100).check(history) else {
@@ -216,7 +218,9 @@ import Testing
                     new: value,
                     answer: isUnknown ? .unknown : answers[random.below(2)]
                 )
-            default: action = .read(random.chance(0.3) ? nil : value)
+            default:
+                let text = ["a", "b", "c", "ab", "ba", "aa"][random.below(6)]
+                action = .read(random.chance(0.3) ? nil : history.symbols.intern(text))
             }
             history.operations.append(
                 ValueOperation(
@@ -250,6 +254,84 @@ import Testing
         }
         // Both verdicts have to occur often, or the agreement says nothing.
         #expect(counts.allSatisfy { $0 > 2_000 }, "\(counts)")
+    }
+
+    @Test func `agrees with exhaustive search on failed and timed-out swaps`() {
+        let count = TestMachine.isThorough ? 100_000 : 2_000
+        let agreement = RegisterAgreement(seeds: 0..<UInt64(count))
+        #expect(agreement.disagreements == [])
+        #expect((count / 4...count * 3 / 4).contains(agreement.violations))
+    }
+
+    @Test(arguments: [5, 1_000])
+    func `finds a stale read among hundreds of timed-out writes`(values: Int) {
+        var operations: [(Int64, Int64?, (inout SymbolTable) -> ValueAction)] = [
+            (0, 1, { .write($0.intern("old")) })
+        ]
+        for number in 1...200 {
+            let time = Int64(10 * number)
+            let (value, other) = ("\(number % values)", "\((number + 501) % values)")
+            operations.append((time, nil, { .write($0.intern(value)) }))
+            operations.append(
+                (
+                    time, nil,
+                    {
+                        .compareAndSet(
+                            expected: $0.intern(value),
+                            new: $0.intern(other),
+                            answer: .unknown
+                        )
+                    }
+                )
+            )
+            if number % 3 == 0 { operations.append((time, time + 1, { .read($0.intern(other)) })) }
+        }
+        let search = LinearizabilitySearch(statesMax: 10_000)
+        #expect(search.check(self.history(operations)) == .linearizable)
+        operations.append((3_000, 3_001, { .read($0.intern("old")) }))
+        guard case .notLinearizable(let witness) = search.check(self.history(operations)) else {
+            Issue.record("the stale read was not found")
+            return
+        }
+        #expect(witness.blocked == operations.count - 1)
+    }
+
+    /// The first read of "w" needs two swaps, and the second the write.
+    ///
+    /// Very many chains lie in between.
+    @Test func `finds an order that needs none of the old timed-out swaps`() {
+        var operations: [(Int64, Int64?, (inout SymbolTable) -> ValueAction)] = []
+        func add(isAnswered: Bool = true, _ action: @escaping (inout SymbolTable) -> ValueAction) {
+            let call = Int64(2 * operations.count)
+            operations.append((call, isAnswered ? call + 1 : nil, action))
+        }
+        func addSwap(_ old: String, _ new: String) {
+            add(isAnswered: false) {
+                .compareAndSet(expected: $0.intern(old), new: $0.intern(new), answer: .unknown)
+            }
+        }
+        for pair in 0..<100 { addSwap("\(pair / 10)", "\(pair % 10)") }
+        for _ in 0..<40 { add { .write($0.intern("u")) } }
+        addSwap("u", "v")
+        addSwap("v", "w")
+        addSwap("0", "1")
+        add(isAnswered: false) { .write($0.intern("w")) }
+        add { .read($0.intern("w")) }
+        add { .write($0.intern("0")) }
+        add { .read($0.intern("1")) }
+        add { .read($0.intern("w")) }
+        #expect(
+            LinearizabilitySearch(statesMax: 1_000).check(self.history(operations)) == .linearizable
+        )
+    }
+
+    @Test func `does not try the orders of appends that no read returned`() {
+        var operations: [(Int64, Int64?, (inout SymbolTable) -> ValueAction)] = []
+        for number in 0..<9 { operations.append((0, 1, { .append($0.intern("\(number)")) })) }
+        operations.append((2, 3, { .read($0.intern("876543210")) }))
+        #expect(
+            LinearizabilitySearch(statesMax: 1_000).check(self.history(operations)) == .linearizable
+        )
     }
 
     @Test func `decides long histories in memory that grows with their length alone`() {

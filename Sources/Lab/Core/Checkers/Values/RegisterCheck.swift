@@ -48,16 +48,13 @@ package struct RegisterCheck {
 
     /// The canary's key comes last, because the workload's operations make the clearer witness.
     package var verdict: Verdict {
-        let registers = LinearizabilitySearch.partitions(of: self.values).map { partition in
-            partition.positions.map { self.values.operations[$0] }
-        }
-        let isCanary = { (register: [ValueOperation]) in
-            self.history.operations[register[0].source].isCanary
+        let searches = LinearizabilitySearch().searches(of: self.values)
+        let isCanary = { (search: RegisterSearch) in
+            self.history.operations[search.history.operations[0].source].isCanary
         }
         var undecided: Undecided?
         var unproven: Violation?
-        for operations in registers.filter({ !isCanary($0) }) + registers.filter(isCanary) {
-            let search = RegisterSearch(operations: operations, symbols: self.values.symbols)
+        for search in searches.filter({ !isCanary($0) }) + searches.filter(isCanary) {
             switch search.result {
             case .linearizable: continue
             case .contradiction(let contradiction): return .invalid(self.violation(contradiction))
@@ -67,7 +64,7 @@ package struct RegisterCheck {
                 }
                 unproven = unproven ?? self.violation(at: blocked)
             case .undecided:
-                let key = self.wording.text(operations[0].key)
+                let key = self.wording.text(search.history.operations[0].key)
                 undecided =
                     undecided
                     ?? Undecided(
@@ -82,7 +79,7 @@ package struct RegisterCheck {
     private func violation(_ contradiction: ValueLifetimes.Contradiction) -> Violation {
         switch contradiction {
         case .unwritten(let operation, let value):
-            return self.history.invention(of: value, by: operation.source)
+            return value.flatMap { self.history.invention(of: $0, by: operation.source) }
                 ?? self.violation(among: [operation])
         case .returned(let older, let newer):
             let start = older.first.map { "\(self.precedence($0, newer.last)) " } ?? ""
@@ -93,13 +90,13 @@ package struct RegisterCheck {
                 : "Each value is written once, so it cannot come back."
             return self.violation(
                 "\(start)\(end) \(rule)",
-                witness: [older.first, newer.last, newer.first, older.last]
+                witness: contradiction.operations
             )
         case .missed(let operation, let lifetime):
             let start = lifetime.first.map { "\(self.precedence($0, operation)) " } ?? ""
             return self.violation(
                 "\(start)\(self.precedence(operation, lifetime.last)) Each value is written once, so it was there all the time.",
-                witness: [lifetime.first, operation, lifetime.last]
+                witness: contradiction.operations
             )
         }
     }
@@ -119,12 +116,12 @@ package struct RegisterCheck {
         )
     }
 
-    private func violation(_ detail: String, witness: [ValueOperation?]) -> Violation {
+    private func violation(_ detail: String, witness: [ValueOperation]) -> Violation {
         Violation(
             name: Violation.Kind.wrongAnswer.rawValue,
             sentence: "No order of the operations on a register explains their results.",
             detail: detail,
-            witness: Set(witness.compactMap(\.?.source)).sorted()
+            witness: Set(witness.map(\.source)).sorted()
         )
     }
 

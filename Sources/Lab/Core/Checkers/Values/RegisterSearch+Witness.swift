@@ -10,7 +10,7 @@ extension RegisterSearch {
     /// Nil if there are none near the blocked operation. A wrong "did not match" can need every earlier
     /// write as evidence, because each of them would explain it by taking effect late.
     func witness(around blocked: ValueOperation) -> [ValueOperation]? {
-        let earlier = self.operations.filter {
+        let earlier = self.history.operations.filter {
             $0.call <= blocked.ret && $0.ret != .max && $0.source != blocked.source
         }
         // The operations on the same value may lie far back.
@@ -26,12 +26,13 @@ extension RegisterSearch {
             kept.remove(source)
         }
         return kept.count <= Self.witnessMax
-            ? self.operations.filter { kept.contains($0.source) } : nil
+            ? self.history.operations.filter { kept.contains($0.source) } : nil
     }
 
     /// Whether the register is not linearizable without the other reads, and with the other writes unknown.
     private func isRejected(keeping sources: Set<Int>) -> Bool {
-        let operations = self.operations.compactMap { operation -> ValueOperation? in
+        var weakened = self.history
+        weakened.operations = self.history.operations.compactMap { operation -> ValueOperation? in
             if sources.contains(operation.source) { return operation }
             if case .read = operation.action { return nil }
             var unknown = operation
@@ -41,11 +42,7 @@ extension RegisterSearch {
             }
             return unknown
         }
-        let brief = LinearizabilitySearch(statesMax: Self.trialStatesMax)
-        return
-            switch RegisterSearch(operations: operations, symbols: self.symbols, search: brief)
-            .result
-        {
+        return switch RegisterSearch(of: weakened, statesMax: Self.trialStatesMax).result {
         case .blocked, .contradiction: true
         case .linearizable, .undecided: false
         }

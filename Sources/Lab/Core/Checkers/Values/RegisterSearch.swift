@@ -1,112 +1,89 @@
 import Histories
 
-/// Decides whether the operations on one register are linearizable.
+/// Decides whether the operations on one register are linearizable, for runs and for imported histories.
 ///
-/// Each write of unknown outcome can double a search. If values are unique, one that nothing has found can
-/// only explain a failed compare-and-set, so the searches leave such writes out for as long as they can.
+/// Unique values often need no search. Otherwise a first search lets each write of unknown outcome take
+/// effect any number of times. It has few states, and finds most violations. Further ones count the uses.
 struct RegisterSearch {
     enum Result {
         case linearizable
-        case undecided
+        case undecided(states: Int)
         case contradiction(ValueLifetimes.Contradiction)
         /// No order can place this operation.
         case blocked(ValueOperation)
     }
 
-    /// In order of their calls.
-    let operations: [ValueOperation]
-    let symbols: SymbolTable
-    var search = LinearizabilitySearch()
+    private typealias Attempt = (rule: UnansweredWrites.Rule, limit: Int)
 
+    /// It has a single key.
+    let history: ValueHistory
+    private let statesMax: Int
+    private var search: KeySearch?
+    /// The current search, and those that follow if it proves nothing.
+    private var attempts: [Attempt] = []
+
+    init(of history: ValueHistory, statesMax: Int) {
+        self.history = history
+        self.statesMax = statesMax
+    }
+
+    var statesSeen: Int { self.search?.statesSeen ?? 0 }
+
+    /// Searches without a pause.
     var result: Result {
-        let written = self.operations.compactMap(\.action.written)
-        guard Set(written).count == written.count else { return self.order(self.operations) }
-        if let contradiction = ValueLifetimes.contradiction(in: self.operations) {
+        var search = self
+        while true {
+            if let result = search.advance(by: .max) { return result }
+        }
+    }
+
+    /// Goes on for about so many steps; nil if that was not enough.
+    ///
+    /// A result frees the search's memory.
+    mutating func advance(by steps: Int) -> Result? {
+        if self.attempts.isEmpty {
+            if let result = self.resultFromUniqueValues() { return result }
+            self.attempts = self.plan()
+        }
+        let (rule, limit) = self.attempts[0]
+        var search =
+            self.search.take()
+            ?? KeySearch(NumberedRegister(self.history), rule: rule, limit: limit)
+        switch search.advance(by: steps) {
+        case .blocked(let position) where rule != .promptly:
+            return .blocked(self.history.operations[position])
+        case .found where rule != .repeatedly: return .linearizable
+        case .gaveUp(let states) where self.attempts.count == 1: return .undecided(states: states)
+        case .blocked, .found, .gaveUp: self.attempts.removeFirst()
+        case .unfinished: self.search = search
+        }
+        return nil
+    }
+
+    private func plan() -> [Attempt] {
+        let operations = self.history.operations
+        let full: Attempt = (.once, self.statesMax)
+        guard operations.contains(where: { $0.ret == .max }) else { return [full] }
+        // Repeated appends would make ever new values.
+        let hasAppends = operations.contains { if case .append = $0.action { true } else { false } }
+        let first: [Attempt] = hasAppends ? [] : [(.repeatedly, self.statesMax)]
+        // Old swaps form very many chains, in which a search can get lost. Most orders need none of them.
+        let brief = min(self.statesMax, 20_000 + 10 * operations.count)
+        return first + [(.once, brief), (.promptly, max(brief, self.statesMax / 5)), full]
+    }
+
+    private func resultFromUniqueValues() -> Result? {
+        var values: Set = [self.history.initial]
+        var compares = false
+        for operation in self.history.operations {
+            if case .append = operation.action { return nil }
+            if case .compareAndSet = operation.action { compares = true }
+            guard let value = operation.action.written else { continue }
+            guard values.insert(value).inserted else { return nil }
+        }
+        if let contradiction = ValueLifetimes.contradiction(in: self.history) {
             return .contradiction(contradiction)
         }
-        let compares = self.operations.contains {
-            if case .compareAndSet = $0.action { true } else { false }
-        }
-        guard compares else { return .linearizable }
-
-        let (certain, optional) = self.separatingOptionalWrites()
-        let withoutOptional = self.order(certain)
-        guard case .blocked(let blocked) = withoutOptional, let firstOptional = optional.first
-        else {
-            return withoutOptional
-        }
-        let inexcusable = certain.filter { !$0.action.isMismatch || $0.ret < firstOptional.call }
-        let relaxed = self.order(inexcusable)
-        guard case .linearizable = relaxed else { return relaxed }
-        if self.explainsMismatches(from: blocked, in: certain, by: optional) {
-            return .linearizable
-        }
-        return self.order(self.operations)
-    }
-
-    /// Optional writes have an unknown outcome, and no response depends on their values.
-    private func separatingOptionalWrites() -> (
-        certain: [ValueOperation], optional: [ValueOperation]
-    ) {
-        var predecessors: [Symbol: Symbol] = [:]
-        for case .compareAndSet(let expected?, let new, .unknown) in self.operations.map(\.action) {
-            predecessors[new] = expected
-        }
-        var found: Set<Symbol> = []
-        for operation in self.operations {
-            var next = operation.action.found.flatMap(\.self)
-            while let value = next, !found.contains(value) {
-                found.insert(value)
-                next = predecessors[value]
-            }
-        }
-        func isOptional(_ operation: ValueOperation) -> Bool {
-            guard operation.ret == .max, let value = operation.action.written else { return false }
-            return !found.contains(value)
-        }
-        return (self.operations.filter { !isOptional($0) }, self.operations.filter(isOptional))
-    }
-
-    /// Offers one optional write to each failed compare-and-set that blocks the search.
-    ///
-    /// An order that this finds is valid, but a failure proves nothing.
-    private func explainsMismatches(
-        from first: ValueOperation,
-        in certain: [ValueOperation],
-        by optional: [ValueOperation]
-    ) -> Bool {
-        var operations = certain
-        var unused = optional
-        var blocked = first
-        var budget = self.search.statesMax
-        while budget > 0, case .compareAndSet(let expected, _, .mismatched) = blocked.action {
-            budget -= operations.count
-            let candidates = unused.prefix { $0.call <= blocked.ret }
-            let rival = candidates.firstIndex {
-                if case .compareAndSet(expected, _, _) = $0.action { true } else { false }
-            }
-            let plain = candidates.firstIndex { if case .write = $0.action { true } else { false } }
-            guard let choice = rival ?? plain else { return false }
-            var write = unused.remove(at: choice)
-            write.call = max(write.call, blocked.call)
-            operations.insert(write, at: operations.countInFront { $0.call <= write.call })
-            switch self.order(operations) {
-            case .linearizable: return true
-            case .blocked(let next) where next.source != blocked.source: blocked = next
-            default: return false
-            }
-        }
-        return false
-    }
-
-    private func order(_ operations: [ValueOperation]) -> Result {
-        var history = ValueHistory()
-        history.symbols = self.symbols
-        history.operations = operations
-        return switch self.search.check(history) {
-        case .linearizable: .linearizable
-        case .undecided: .undecided
-        case .notLinearizable(let witness): .blocked(operations[witness.blocked])
-        }
+        return compares ? nil : .linearizable
     }
 }

@@ -9,17 +9,28 @@ import Histories
 struct ValueLifetimes {
     enum Contradiction {
         /// The operation found a value before any write of it was called.
-        case unwritten(ValueOperation, Symbol)
+        case unwritten(ValueOperation, Symbol?)
         /// `older` was replaced by `newer`, and was there again afterwards.
         case returned(older: Lifetime, newer: Lifetime)
         /// A compare-and-set did not find a value that was there before and after it.
         case missed(ValueOperation, Lifetime)
+
+        /// The operations that show it, of which the first is the likeliest to be wrong.
+        var operations: [ValueOperation] {
+            switch self {
+            case .unwritten(let operation, _): [operation]
+            case .returned(let older, let newer):
+                [older.last, older.first, newer.first, newer.last].compactMap(\.self)
+            case .missed(let operation, let lifetime):
+                [operation, lifetime.first, lifetime.last].compactMap(\.self)
+            }
+        }
     }
 
     struct Lifetime {
         /// Nil for the empty register.
         let value: Symbol?
-        /// The operation on the value that returned first; nil for the empty register.
+        /// The operation on the value that returned first; nil for the initial value.
         var first: ValueOperation?
         /// The one that was called last.
         var last: ValueOperation
@@ -33,8 +44,9 @@ struct ValueLifetimes {
         }
     }
 
-    /// The operations are those of one key.
-    static func contradiction(in operations: [ValueOperation]) -> Contradiction? {
+    /// The history has one key, and no write of its initial value.
+    static func contradiction(in history: ValueHistory) -> Contradiction? {
+        let operations = history.operations
         var lifetimes: [Lifetime] = []
         var positions: [Symbol?: Int] = [:]
         for operation in operations {
@@ -43,18 +55,18 @@ struct ValueLifetimes {
             lifetimes.append(Lifetime(value: value, first: operation, last: operation))
         }
         let writeCalls = lifetimes.map(\.end)
-        for operation in operations {
+        for operation in operations where operation.ret != .max {
             guard let found = operation.action.found else { continue }
-            if let value = found {
-                guard let position = positions[value], writeCalls[position] <= operation.ret else {
-                    return .unwritten(operation, value)
+            if found != history.initial {
+                guard let position = positions[found], writeCalls[position] <= operation.ret else {
+                    return .unwritten(operation, found)
                 }
                 lifetimes[position].add(operation)
-            } else if let position = positions[nil] {
+            } else if let position = positions[found] {
                 lifetimes[position].add(operation)
             } else {
-                positions[nil] = lifetimes.count
-                lifetimes.append(Lifetime(value: nil, last: operation))
+                positions[found] = lifetimes.count
+                lifetimes.append(Lifetime(value: found, last: operation))
             }
         }
         if let overlap = Self.overlap(among: lifetimes) { return overlap }
@@ -102,9 +114,5 @@ extension ValueAction {
         case .read(let value), .compareAndSet(let value, _, .matched): .some(value)
         default: .none
         }
-    }
-
-    var isMismatch: Bool {
-        if case .compareAndSet(_, _, .mismatched) = self { true } else { false }
     }
 }

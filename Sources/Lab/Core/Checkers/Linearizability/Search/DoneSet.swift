@@ -1,27 +1,19 @@
 /// The set of placed operations, as bits and as a hash that changes with each of them.
 struct DoneSet {
-    /// The bits: first those of the answered operations, then from a word of their own on the unknown
-    /// ones.
     private(set) var words: [UInt64]
     /// The exclusive or of all members' hashes (Zobrist).
     private(set) var hash: UInt64 = 0
-    /// The first word that is not full, up to `answeredWords`.
+    /// The first word that is not full.
     private(set) var firstMixed = 0
-    /// The first word from which on no answered operation is in the set.
+    /// The first word from which on no operation is in the set.
     private(set) var end = 0
-    /// Where the words of the unknown operations begin.
-    let answeredWords: Int
-    private let answered: Int
 
-    init(answered: Int, unknown: Int) {
-        self.answered = answered
-        self.answeredWords = (answered + 63) / 64
-        self.words = Array(repeating: 0, count: self.answeredWords + (unknown + 63) / 64)
+    init(operations: Int) {
+        self.words = Array(repeating: 0, count: (operations + 63) / 64)
     }
 
     mutating func insert(_ operation: Int) {
         let word = self.flip(operation)
-        guard word < self.answeredWords else { return }
         self.end = max(self.end, word + 1)
         while self.firstMixed < self.end, self.words[self.firstMixed] == .max {
             self.firstMixed += 1
@@ -30,16 +22,13 @@ struct DoneSet {
 
     mutating func remove(_ operation: Int) {
         let word = self.flip(operation)
-        guard word < self.answeredWords else { return }
         self.firstMixed = min(self.firstMixed, word)
         while self.end > 0, self.words[self.end - 1] == 0 { self.end -= 1 }
     }
 
     private mutating func flip(_ operation: Int) -> Int {
-        let isAnswered = operation < self.answered
-        let bit = isAnswered ? operation : operation - self.answered
-        let word = bit / 64 + (isAnswered ? 0 : self.answeredWords)
-        self.words[word] ^= 1 << UInt64(bit % 64)
+        let word = operation / 64
+        self.words[word] ^= 1 << UInt64(operation % 64)
         self.hash ^= Self.mixed(UInt64(operation))
         return word
     }

@@ -12,19 +12,16 @@ public enum SearchVerdict: Hashable, Sendable {
 public struct SearchWitness: Hashable, Sendable {
     /// The key whose operations have no legal order.
     public var key: Symbol
-    /// The operation that no order could place before its return, where the longest one ended: a
-    /// position in `ValueHistory.operations`.
+    /// An operation that no order can place, as a position in `ValueHistory.operations`.
     public var blocked: Int
-    /// The longest legal order found, positions in `ValueHistory.operations`.
-    public var longest: [Int]
+    /// The positions of the operations that contradict it, if they are known; ascending.
+    public var others: [Int] = []
 }
 
 /// Decides linearizability by search, for histories whose answers carry no revisions.
 ///
-/// The algorithm of Wing and Gong (1993) with Lowe's memory of states already seen (2017): at each
-/// point try every operation that was called before the first open return, depth first, and never
-/// visit the same set of done operations with the same value twice. Keys are independent (Herlihy
-/// and Wing's locality): they are searched side by side, so that one without a legal order ends the
+/// Each key has a `RegisterSearch`, because keys are independent (Herlihy and Wing's locality).
+/// They are searched side by side, so that one without a legal order ends the
 /// search while harder ones are still under way, until they remember too much together: then they are
 /// brought to their ends one by one. The problem is NP-complete; `statesMax` bounds the memory and the
 /// time, and beyond it the answer is `undecided`, never a guess.
@@ -32,7 +29,7 @@ public struct SearchWitness: Hashable, Sendable {
 /// An operation of unknown outcome may be placed anywhere after its call, or nowhere: the search is
 /// done when every *answered* operation has its place.
 public struct LinearizabilitySearch: Sendable {
-    /// The most states remembered for one key, and for all others that wait for it; about forty bytes
+    /// The most states remembered for one key, and for all others that wait for it; about seventy bytes
     /// each.
     public var statesMax: Int
 
@@ -48,9 +45,12 @@ public struct LinearizabilitySearch: Sendable {
     /// A round takes twice the steps of the one before: no key costs more than about four times what the
     /// easiest illegal one takes, times the number of keys, whatever the others would have taken.
     public func check(_ history: ValueHistory) -> SearchVerdict {
-        var searches = Self.partitions(of: history).map { key, positions in
-            (key, KeySearch(history: history, positions: positions, limit: self.statesMax))
+        // A witness has positions, and a file's own numbers need not be unique.
+        var history = history
+        for position in history.operations.indices {
+            history.operations[position].source = position
         }
+        var searches = self.searches(of: history)
         var undecided: SearchVerdict?
         var steps = Self.stepsFirst
         var remembered = 0
@@ -61,40 +61,41 @@ public struct LinearizabilitySearch: Sendable {
                     open.append(index)
                     continue
                 }
-                remembered -= searches[index].1.statesSeen
-                switch searches[index].1.advance(by: steps) {
-                case .found: break
-                case .unfinished:
-                    remembered += searches[index].1.statesSeen
+                let key = searches[index].history.operations[0].key
+                remembered -= searches[index].statesSeen
+                switch searches[index].advance(by: steps) {
+                case nil:
+                    remembered += searches[index].statesSeen
                     open.append(index)
-                    continue
-                case .none(let blocked, let longest):
+                case .linearizable: break
+                case .blocked(let operation):
+                    return .notLinearizable(SearchWitness(key: key, blocked: operation.source))
+                case .contradiction(let contradiction):
+                    let sources = contradiction.operations.map(\.source)
+                    let others = Set(sources).subtracting([sources[0]]).sorted()
                     return .notLinearizable(
-                        SearchWitness(key: searches[index].0, blocked: blocked, longest: longest)
+                        SearchWitness(key: key, blocked: sources[0], others: others)
                     )
-                case .gaveUp(let states):
-                    undecided = undecided ?? .undecided(key: searches[index].0, states: states)
+                case .undecided(let states):
+                    undecided = undecided ?? .undecided(key: key, states: states)
                 }
-                searches[index].1.forget()
             }
             searches = open.map { searches[$0] }
-            steps *= 2
+            steps = min(2 * steps, Int.max / 2)
         }
         return undecided ?? .linearizable
     }
 
-    /// The positions of each key's operations, keys in order of first appearance.
-    static func partitions(of history: ValueHistory) -> [(key: Symbol, positions: [Int])] {
-        var indices: [Symbol: Int] = [:]
-        var partitions: [(key: Symbol, positions: [Int])] = []
-        for (position, operation) in history.operations.enumerated() {
-            if let index = indices[operation.key] {
-                partitions[index].positions.append(position)
-            } else {
-                indices[operation.key] = partitions.count
-                partitions.append((operation.key, [position]))
-            }
+    /// A search for each key, in order of their first appearance.
+    func searches(of history: ValueHistory) -> [RegisterSearch] {
+        var registers = Dictionary(grouping: history.operations, by: \.key)
+        var searches: [RegisterSearch] = []
+        for operation in history.operations {
+            guard let operations = registers.removeValue(forKey: operation.key) else { continue }
+            var register = history
+            register.operations = operations
+            searches.append(RegisterSearch(of: register, statesMax: self.statesMax))
         }
-        return partitions
+        return searches
     }
 }

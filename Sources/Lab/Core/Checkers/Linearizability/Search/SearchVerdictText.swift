@@ -30,7 +30,9 @@ package struct SearchVerdictText: Sendable {
             }
             lines.append("invalid (no-legal-order): \(Self.noOrder)")
             lines.append("  \(self.detail(witness))")
-            lines.append("  witness: \(self.words(self.history.operations[witness.blocked]))")
+            for position in (witness.others + [witness.blocked]).sorted() {
+                lines.append("  witness: \(self.words(self.history.operations[position]))")
+            }
         case .undecided(let key, let states):
             lines.append("unknown: \(Self.givenUp)")
             lines.append("  \(self.detail(key, states))")
@@ -74,9 +76,9 @@ package struct SearchVerdictText: Sendable {
         let key = self.history.symbols.text(of: witness.key)
         let initial =
             self.history.initial.map { "\"\(self.history.symbols.text(of: $0))\"" } ?? "nil"
-        return "The longest valid order of the operations on \(key) has"
-            + " \(witness.longest.count) of them and cannot be extended with \(self.history.positionNoun) \(blocked.source),"
-            + " \(self.action(blocked)), before that operation returns. That order starts from \(initial)."
+        return "No valid order of the operations on \(key) has a place for"
+            + " \(self.history.positionNoun) \(blocked.source), \(self.action(blocked))."
+            + " Every order starts from \(initial)."
     }
 
     private func detail(_ key: Symbol, _ states: Int) -> String {

@@ -13,14 +13,12 @@ struct SeenStates {
     /// The states' numbers from 1, at the place that their hash says or behind it; 0 where there is none.
     private var table: [UInt32] = Array(repeating: 0, count: 64)
 
-    var count: Int { self.hashes.count }
-
-    init(answered: Int, unknown: Int) {
-        self.done = DoneSet(answered: answered, unknown: unknown)
+    init(operations: Int) {
+        self.done = DoneSet(operations: operations)
     }
 
-    /// Remembers the operations that are done now, with a value; false when that was seen before.
-    mutating func insert(value: Int32) -> Bool {
+    /// The number of the state with the operations that are done now and a value; a new one gets the next.
+    mutating func number(value: Int32) -> Int {
         let hash = self.done.hash ^ DoneSet.mixed(~UInt64(UInt32(bitPattern: value)))
         let start = self.words.count
         self.append(value)
@@ -28,7 +26,7 @@ struct SeenStates {
         while case let number = Int(self.table[place]), number > 0 {
             if self.hashes[number - 1] == hash, self.isLast(from: start, equalTo: number - 1) {
                 self.words.removeSubrange(start...)
-                return false
+                return number - 1
             }
             place = (place + 1) & (self.table.count - 1)
         }
@@ -36,16 +34,13 @@ struct SeenStates {
         self.starts.append(self.words.count)
         self.table[place] = UInt32(self.hashes.count)
         if self.hashes.count * 2 > self.table.count { self.grow() }
-        return true
+        return self.hashes.count - 1
     }
 
     private mutating func append(_ value: Int32) {
         let first = self.done.firstMixed
         self.words.append(UInt64(first) << 32 | UInt64(UInt32(bitPattern: value)))
         for word in first..<max(first, self.done.end) { self.words.append(self.done.words[word]) }
-        for word in self.done.answeredWords..<self.done.words.count {
-            self.words.append(self.done.words[word])
-        }
     }
 
     private func isLast(from start: Int, equalTo state: Int) -> Bool {

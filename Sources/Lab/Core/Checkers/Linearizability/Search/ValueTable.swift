@@ -7,7 +7,7 @@ import Histories
 /// are equal when their bytes are, which is settled once for each way to make one.
 struct ValueTable {
     /// A text with what it does to the fingerprint of what it is appended to.
-    struct Text {
+    struct Text: Hashable {
         fileprivate var symbol: Symbol
         fileprivate var length: Int
         fileprivate var hash: UInt64
@@ -30,6 +30,8 @@ struct ValueTable {
     /// The values' numbers, at the place that their fingerprint says or behind it; 0 where there is none.
     private var table: [Int32] = Array(repeating: 0, count: 64)
 
+    var count: Int { self.values.count }
+
     init(_ symbols: SymbolTable) {
         self.symbols = symbols
         self.values = [
@@ -42,7 +44,7 @@ struct ValueTable {
         var text = Text(symbol: symbol, length: 0, hash: 0, factor: 1)
         for byte in self.symbols.bytes(of: symbol) {
             text.length += 1
-            text.hash = text.hash &* Self.base &+ UInt64(byte) &+ 1
+            text.hash = Self.extending(text.hash, by: byte)
             text.factor = text.factor &* Self.base
         }
         return text
@@ -73,6 +75,22 @@ struct ValueTable {
         self.table[place] = number
         if self.values.count * 2 > self.table.count { self.grow() }
         return number
+    }
+
+    func fingerprint(of number: Int32) -> UInt64 { self.values[Int(number)].fingerprint }
+
+    /// The fingerprints of all prefixes of a value, from the empty one to the whole.
+    func prefixFingerprints(of number: Int32) -> [UInt64] {
+        var fingerprints: [UInt64] = [0]
+        guard number != Self.absent else { return fingerprints }
+        for byte in self.bytes(of: self.values[Int(number)]) {
+            fingerprints.append(Self.extending(fingerprints[fingerprints.count - 1], by: byte))
+        }
+        return fingerprints
+    }
+
+    private static func extending(_ fingerprint: UInt64, by byte: UInt8) -> UInt64 {
+        fingerprint &* Self.base &+ UInt64(byte) &+ 1
     }
 
     private mutating func isSame(_ number: Int32, _ value: Value) -> Bool {
