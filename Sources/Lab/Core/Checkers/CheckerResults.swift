@@ -19,8 +19,8 @@ package struct CheckerResults: Sendable {
     package var lostWrites: [OperationID]?
     /// The comparison of the final reads, in a data model whose keys keep every write.
     package var finalElements: FinalElements?
-    /// A violation in `order` that a promise of stale reads does not excuse.
-    package var invention: Violation?
+    /// The violations that count even if `order` does not, because stale reads do not explain them.
+    package var violationsDespiteStaleReads: [Violation] = []
     /// The open questions that no single checker gives.
     package var undecided: [Undecided] = []
 

@@ -41,10 +41,13 @@ package struct ImportedVerdict {
     package init(sets history: History, isLinearizable: Bool = false) {
         let census = ElementCensus(of: history)
         let check = SetCheck(of: history, lost: Set(census.lost.map(\.write)))
-        let others = [check.invention, isLinearizable ? check.staleRead : nil].compactMap(\.self)
+        let others = check.violations(
+            allowingStaleReads: !isLinearizable,
+            allowingDuplicates: false
+        )
         self.history = history
         self.outcome = CheckOutcome(
-            violations: census.violations(Wording(history: history)) + others,
+            violations: [census.loss(Wording(history: history))].compactMap(\.self) + others,
             undecided: [census.doubt].compactMap(\.self)
         )
         self.claim =
@@ -52,7 +55,7 @@ package struct ImportedVerdict {
         let counts = [
             ("lost", Set(census.lost.map(\.element)).count), ("stale", check.stale),
             ("unexpected", check.unexpected),
-            ("duplicated", census.duplicates.count), ("unchecked", census.unchecked),
+            ("duplicated", check.duplicated), ("unchecked", census.unchecked),
         ]
         self.remarks = ["Elements: \(counts.map { "\($1) \($0)" }.joined(separator: ", "))."]
         self.fields = counts.map { ($0, .integer($1)) }

@@ -27,10 +27,7 @@ extension CheckerResults {
         case .invalid(let violation): outcome.violations = [violation] + self.furtherViolations
         case .unknown(let undecided): outcome.append(undecided)
         }
-        // No promise about staleness excuses an invented element.
-        if !expectations.checksOrder, let invention = self.invention {
-            outcome.violations.append(invention)
-        }
+        if !expectations.checksOrder { outcome.violations += self.violationsDespiteStaleReads }
         if let loss = self.finalElements?.loss, self.losesTooMuch(for: expectations) {
             outcome.violations.insert(loss, at: 0)
         }

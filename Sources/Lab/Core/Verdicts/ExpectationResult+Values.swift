@@ -48,7 +48,7 @@ extension ExpectationResult {
         /// A time that unknown time leaves between two bounds.
         case timeRange(from: Int64, to: Int64)
         case share(RequestCount)
-        case elements(stale: Int, unexpected: Int)
+        case elements(stale: Int, unexpected: Int, duplicated: Int)
         /// The strongest level that the transactions met.
         case isolation(IsolationLevel?)
         /// The reason why there is no value.
@@ -90,7 +90,10 @@ extension ExpectationResult {
                 (isLowerBound ? "at least " : "") + TimeLimit.rounded(time)
             case .timeRange(let least, let most): SpanText.range(from: least, to: most)
             case .share(let count): count.text + (count.failed > 0 ? " by time" : "")
-            case .elements(let stale, let unexpected): "\(stale) stale and \(unexpected) unexpected"
+            case .elements(let stale, let unexpected, 0):
+                "\(stale) stale and \(unexpected) unexpected"
+            case .elements(let stale, let unexpected, let duplicated):
+                "\(stale) stale, \(unexpected) unexpected and \(duplicated) duplicated"
             case .isolation(let level): level?.rawValue ?? "none"
             case .remark(let text): text
             }

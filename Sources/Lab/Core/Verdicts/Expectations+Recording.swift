@@ -11,6 +11,7 @@ extension Expectations {
         var words: [String] = []
         if self.linearizable { words.append("linearizable") }
         if let level = self.isolation { words.append("isolation=\(level.rawValue)") }
+        if let isAllowed = self.allowDuplicates { words.append("allowDuplicates=\(isAllowed)") }
         if self.watch { words.append("watch") }
         if self.lease { words.append("lease") }
         if self.users { words.append("users") }
@@ -81,6 +82,9 @@ extension Expectations {
         case "isolation":
             guard let level = IsolationLevel(rawValue: value) else { return false }
             self.isolation = level
+        case "allowDuplicates":
+            guard let isAllowed = Bool(value) else { return false }
+            self.allowDuplicates = isAllowed
         case "lostAcks":
             guard let limit = Int(value) else { return false }
             self.lostAcks = limit

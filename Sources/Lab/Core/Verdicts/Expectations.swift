@@ -7,6 +7,8 @@ package struct Expectations: Sendable, Hashable {
     package var linearizable = true
     /// The level that transactions must meet, in place of `linearizable`.
     package var isolation: IsolationLevel?
+    /// Whether a read of a set may repeat an element; nil to allow that only without `linearizable`.
+    package var allowDuplicates: Bool?
     /// Whether watches must keep their promises: filter, ordered, unique, atomic, reliable,
     /// resumable, bookmarkable and prev_kv.
     package var watch = false

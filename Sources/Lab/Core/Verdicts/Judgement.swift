@@ -94,7 +94,7 @@ package struct Judgement: Sendable {
             + effects.remarks.filter { !outcome.undecided.map(\.sentence).contains($0) }
             + (self.status == .holds ? [] : MappedFilesEvent.sentences(on: history)) + self.advice
             + UnsupportedEvent.remarks(on: history) + AnomalyEvent.remarks(on: history)
-        self.remarks += FaultDelayEvent.remarks(on: course)
+        self.remarks += FaultDelayEvent.remarks(on: course) + data.remarks
     }
 
     /// A judgement made up of its parts; the word follows from them.

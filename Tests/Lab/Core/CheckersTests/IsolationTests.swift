@@ -37,6 +37,7 @@ import Testing
         case .reorderedAppends: Self.concurrent([x1, x2], [x(2, 1)])
         case .writeCycle: Self.concurrent([x1, y1], [x2, y2], [x(1, 2), y(2, 1)])
         case .circularFlow: Self.concurrent([x1, y(1)], [y1, x(1)])
+        case .partialCommit: preconditionFailure("it needs the final reads of a run")
         case .lostUpdate: Self.concurrent([x(), x1], [x(), x2])
         case .nonRepeatableRead: Self.concurrent([x(), x(1)], [x1])
         case .readSkew: Self.concurrent([x1, y1], [x(), y(1)])
@@ -50,7 +51,7 @@ import Testing
         }
     }
 
-    @Test(arguments: IsolationAnomaly.allCases)
+    @Test(arguments: IsolationAnomaly.allCases.filter { $0 != .partialCommit })
     func `each anomaly is found under its name, and alone`(anomaly: IsolationAnomaly) {
         let transactions = Self.example(of: anomaly)
         #expect(IsolationCheck(of: History(transactions)).anomalies == [anomaly])

@@ -132,6 +132,34 @@ import Verdicts
         )
     }
 
+    @Test(
+        arguments: [
+            (true, nil, .violated), (true, true, .holds), (false, nil, .holds),
+            (false, false, .violated),
+        ] as [(Bool, Bool?, RunStatus)]
+    )
+    func `a duplicated element is named, and violates unless it is allowed`(
+        linearizable: Bool,
+        allowDuplicates: Bool?,
+        status: RunStatus
+    ) {
+        var script = Script("set")
+        script.put("a")
+        script.read("a", "a", label: "final")
+        var expectations = Expectations()
+        expectations.agreement = false
+        expectations.linearizable = linearizable
+        expectations.allowDuplicates = allowDuplicates
+        script.history.header.append(expectations.field)
+        #expect(Expectations.recorded(in: script.history)?.expectations == expectations)
+        let judgement = Judgement(of: script.history, held: expectations)
+        #expect(judgement.status == status)
+        #expect(
+            ([judgement.evidence] + judgement.remarks).count { $0.contains(#""a" is repeated"#) }
+                == 1
+        )
+    }
+
     @Test func `a set without a final read does not hold`() {
         var script = Script("set")
         script.put("a")

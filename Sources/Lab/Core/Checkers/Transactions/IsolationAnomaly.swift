@@ -12,6 +12,7 @@ package enum IsolationAnomaly: String, CaseIterable, Sendable {
     case reorderedAppends = "reordered-appends"
     case writeCycle = "G0"
     case circularFlow = "G1c"
+    case partialCommit = "partial-commit"
     case lostUpdate = "lost-update"
     case nonRepeatableRead = "non-repeatable-read"
     case readSkew = "G-single"
@@ -48,7 +49,8 @@ package enum IsolationAnomaly: String, CaseIterable, Sendable {
     package var level: IsolationLevel {
         switch self {
         case .neverWritten, .abortedRead, .intermediateRead, .duplicate, .incompatibleOrder,
-            .missedOwnAppend, .futureRead, .reorderedAppends, .writeCycle, .circularFlow:
+            .missedOwnAppend, .futureRead, .reorderedAppends, .writeCycle, .circularFlow,
+            .partialCommit:
             .readCommitted
         case .lostUpdate, .nonRepeatableRead, .readSkew, .longFork: .snapshot
         case .writeSkew: .serializable
@@ -75,6 +77,8 @@ package enum IsolationAnomaly: String, CaseIterable, Sendable {
         case .writeCycle: "Dirty write (G0): the appends of several transactions are interleaved."
         case .circularFlow:
             "Circular information flow (G1c): transactions depend on each other's appends."
+        case .partialCommit:
+            "Partial commit: the final reads have only some of a transaction's appends."
         case .lostUpdate:
             "Lost update (G-single): a transaction read a key and changed it, although another had changed it in between."
         case .nonRepeatableRead:

@@ -13,7 +13,8 @@ package struct IsolationCheck: Sendable {
     /// The reason why snapshot isolation alone is neither proven nor violated.
     private var snapshotDoubt: Undecided?
 
-    package init(of history: History) {
+    /// Only the `final` reads of a run can tell a partial commit from a stale read.
+    package init(of history: History, final: FinalElements? = nil) {
         let accesses = Accesses(of: history)
         let wording = Wording(history: history)
         if let id = accesses.foreignOperation {
@@ -34,6 +35,7 @@ package struct IsolationCheck: Sendable {
         } else if !accesses.all.contains(where: \.isRead) {
             self.doubt = Undecided(.tooFewOperations, "No transaction with a read committed.")
         }
+        if analysis.repeatedAppend == nil { self.examples[.partialCommit] = final?.partialCommit }
         for defect in analysis.defects {
             self.examples[defect.anomaly] = story.violation(of: defect)
         }

@@ -11,7 +11,7 @@ struct ElementCensus {
     typealias Loss = (element: Element, write: OperationID, proof: OperationID, read: OperationID)
 
     /// Of the reads that returned an element, the first to end and the last to begin.
-    private typealias Sightings = (first: OperationID, last: OperationID, lastStep: Int)
+    private typealias Sightings = (first: OperationID, last: OperationID)
 
     private(set) var lost: [Loss] = []
     /// The number of writes whose element is in the last read of its key.
@@ -20,9 +20,6 @@ struct ElementCensus {
     private(set) var unchecked = 0
     /// The number of acknowledged writes that have later reads, all of which miss them.
     private(set) var missing = 0
-    /// The elements that one read returned more than once, and the first such read.
-    private(set) var duplicates: Set<Element> = []
-    private(set) var firstDuplicate: (element: Element, read: OperationID)?
 
     private var sightings: [Element: Sightings] = [:]
     private var lastReads: [Symbol: OperationID] = [:]
@@ -52,13 +49,9 @@ struct ElementCensus {
         for value in history.values(ofStep: step) {
             let element = Element(key: key, value: value)
             let earlier = self.sightings[element]
-            if earlier?.lastStep == step {
-                if self.duplicates.isEmpty { self.firstDuplicate = (element, id) }
-                self.duplicates.insert(element)
-            }
             var first = earlier?.first ?? id
             if history.operations[id].ret < history.operations[first].ret { first = id }
-            self.sightings[element] = (first, id, step)
+            self.sightings[element] = (first, id)
         }
     }
 
@@ -88,9 +81,9 @@ struct ElementCensus {
 }
 
 extension ElementCensus {
-    /// The evidence of the first lost and of the first duplicated element of a set.
-    func violations(_ wording: Wording) -> [Violation] {
-        let loss = self.lost.first.map {
+    /// The evidence of the first lost element of a set.
+    func loss(_ wording: Wording) -> Violation? {
+        self.lost.first.map {
             Violation(
                 name: Violation.Kind.lostWrite.rawValue,
                 sentence: "Elements that were in a set are missing from its last read.",
@@ -99,16 +92,6 @@ extension ElementCensus {
                 witness: [$0.proof, $0.read]
             )
         }
-        let duplicate = self.firstDuplicate.map {
-            Violation(
-                name: IsolationAnomaly.duplicate.rawValue,
-                sentence: "A read of a set returned an element more than once.",
-                detail:
-                    "\(wording.text($0.element.value)) is repeated in \(wording.operation($0.read)).",
-                witness: [$0.read]
-            )
-        }
-        return [loss, duplicate].compactMap(\.self)
     }
 
     /// The reason why the reads do not show that the adds to the sets have survived.

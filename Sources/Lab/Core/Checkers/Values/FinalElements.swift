@@ -4,7 +4,7 @@ package import Histories
 ///
 /// A run repeats its final reads, so only the last read of a key through each member counts.
 package struct FinalElements: Sendable {
-    private struct Read {
+    struct Read {
         let id: OperationID
         let key: Symbol
         let member: Int16
@@ -19,8 +19,10 @@ package struct FinalElements: Sendable {
     package private(set) var loss: Violation?
     /// A reason why the final reads do not show that all other writes have survived.
     package private(set) var doubt: Undecided?
-    /// The keys for which the members differ, or lack an acknowledged element.
+    /// The keys for which the members differ, lack an acknowledged element, or have a part of a transaction.
     package private(set) var unsettledKeys: [Symbol] = []
+    /// The evidence of a transaction of which all members have only a part.
+    private(set) var partialCommit: Violation?
 
     private let history: History
     private let leader: Int16?
@@ -68,6 +70,15 @@ package struct FinalElements: Sendable {
         {
             self.loss = self.violation(miss.write, miss.read, isEverywhere: miss.isEverywhere)
         }
+        let partial = PartialCommits(of: history, converged: reads.filter { self.agree($0.value) })
+        self.partialCommit = partial.violation
+        self.unsettledKeys += keys.filter(partial.keys.subtracting(self.unsettledKeys).contains)
+    }
+
+    /// Whether the reads of a key are equal, and include the leader's if there is one.
+    private func agree(_ reads: [Read]) -> Bool {
+        reads.allSatisfy { $0.elements == reads[0].elements }
+            && (self.leader == nil || reads.contains { $0.member == self.leader })
     }
 
     /// Returns the lost writes of one key, each with a read that misses it.

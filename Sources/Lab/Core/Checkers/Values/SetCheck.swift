@@ -1,6 +1,6 @@
 package import Histories
 
-/// Counts the unexpected and the stale elements of sets.
+/// Counts the duplicated, unexpected and stale elements of sets, for runs and for imported histories.
 package struct SetCheck: Sendable {
     private typealias Add = (element: Symbol, id: OperationID)
 
@@ -8,9 +8,12 @@ package struct SetCheck: Sendable {
     package private(set) var unexpected = 0
     /// The other elements that a read has missed after their add or an earlier read had returned.
     package private(set) var stale = 0
+    /// The elements that one read returned more than once.
+    package private(set) var duplicated = 0
     /// The evidence of one element of each kind, from the workload if possible.
-    package private(set) var invention: Violation?
-    package private(set) var staleRead: Violation?
+    package private(set) var duplicate: Violation?
+    private var invention: Violation?
+    private var staleRead: Violation?
 
     private let history: History
 
@@ -36,7 +39,39 @@ package struct SetCheck: Sendable {
                 !invented.contains($0.element) && !lost.contains($0.id)
             }
             self.countStale(others, reads[key] ?? [])
+            self.countDuplicated(reads[key] ?? [])
         }
+    }
+
+    /// One violation of each kind that is not allowed.
+    ///
+    /// Nothing allows an unexpected element.
+    package func violations(allowingStaleReads: Bool, allowingDuplicates: Bool) -> [Violation] {
+        [
+            allowingDuplicates ? nil : self.duplicate, self.invention,
+            allowingStaleReads ? nil : self.staleRead,
+        ].compactMap(\.self)
+    }
+
+    private mutating func countDuplicated(_ reads: [OperationID]) {
+        let wording = Wording(history: self.history)
+        var lastReads: [Symbol: OperationID] = [:]
+        var repeated: Set<Symbol> = []
+        for id in reads {
+            for element in self.history.values(of: self.history.operations[id]) {
+                let previous = lastReads.updateValue(id, forKey: element)
+                guard previous == id else { continue }
+                repeated.insert(element)
+                guard self.duplicate == nil else { continue }
+                self.duplicate = Violation(
+                    name: IsolationAnomaly.duplicate.rawValue,
+                    sentence: "A read of a set returned an element more than once.",
+                    detail: "\(wording.text(element)) is repeated in \(wording.operation(id)).",
+                    witness: [id]
+                )
+            }
+        }
+        self.duplicated += repeated.count
     }
 
     /// Returns the unexpected elements of one set.

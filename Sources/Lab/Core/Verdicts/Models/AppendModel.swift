@@ -38,9 +38,9 @@ struct AppendModel: ValueModel {
                 expected: .isolation(level)
             )
         }
-        let check = IsolationCheck(of: history)
-        let outcome = check.outcome(at: level)
         let final = FinalElements(of: history, leader: course.finalLeader)
+        let check = IsolationCheck(of: history, final: final)
+        let outcome = check.outcome(at: level)
         var results = CheckerResults(order: outcome.verdict, finalElements: final, of: history)
         results.furtherViolations = Array(outcome.violations.dropFirst())
         return DataCheck(

@@ -50,6 +50,8 @@ package struct DataCheck: Sendable {
     var observed: ExpectationResult.Observation?
     /// The cost of each restore, in order of time.
     var restores: [RestoreOutcome] = []
+    /// Sentences on anomalies that the expectations allow.
+    var remarks: [String] = []
 }
 
 extension WorkloadOptions.Kind {

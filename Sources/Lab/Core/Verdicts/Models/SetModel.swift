@@ -7,17 +7,40 @@ struct SetModel: ValueModel {
     let readVerb = ValueStep.Verb.list
     let keepsEveryWrite = true
 
-    func check(_ course: RunCourse, held _: Expectations, effort _: Judgement.Effort) -> DataCheck {
+    func check(
+        _ course: RunCourse,
+        held expectations: Expectations,
+        effort _: Judgement.Effort
+    ) -> DataCheck {
         let final = FinalElements(of: course.history, leader: course.finalLeader)
         let sets = SetCheck(of: course.history, lost: Set(final.lost))
-        let verdict = (sets.invention ?? sets.staleRead).map(Verdict.invalid) ?? .valid
+        let allowsDuplicates = expectations.allowDuplicates ?? !expectations.linearizable
+        let violations = sets.violations(
+            allowingStaleReads: false,
+            allowingDuplicates: allowsDuplicates
+        )
+        let verdict = CheckOutcome(violations: violations).verdict
         var results = CheckerResults(order: verdict, finalElements: final, of: course.history)
-        results.invention = sets.invention
-        return DataCheck(
+        results.furtherViolations = Array(violations.dropFirst())
+        results.violationsDespiteStaleReads = sets.violations(
+            allowingStaleReads: true,
+            allowingDuplicates: allowsDuplicates
+        )
+        var check = DataCheck(
             results: results,
             name: .set,
-            observed: .elements(stale: sets.stale, unexpected: sets.unexpected)
+            observed: .elements(
+                stale: sets.stale,
+                unexpected: sets.unexpected,
+                duplicated: sets.duplicated
+            )
         )
+        if allowsDuplicates, let duplicate = sets.duplicate {
+            check.remarks.append(
+                "The sets had \(Figures.quantity(sets.duplicated, "duplicated element")), which the expectations allow: \(duplicate.detail)"
+            )
+        }
+        return check
     }
 }
 

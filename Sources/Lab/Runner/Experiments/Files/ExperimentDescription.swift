@@ -521,6 +521,13 @@ package enum ExperimentDescription {
             write: { $0.isolation.map { .word($0) } }
         )
         keys.add(
+            "allowDuplicates",
+            .boolean,
+            "Whether a read may return an element more than once; workload set only. Default: true only if linearizable is false.",
+            read: { $0.allowDuplicates = $1.boolean },
+            write: { $0.allowDuplicates.map(JSONText.boolean) }
+        )
+        keys.add(
             "watch",
             .boolean,
             "Whether watches must meet their guarantees: filter, ordered, unique, atomic, reliable,"
