@@ -1,0 +1,89 @@
+import Checkers
+import Histories
+import TestSupport
+import Testing
+import Verdicts
+
+@Suite struct FormatAgreementTests {
+    /// The options that both a run and an imported history can be checked with.
+    private static func options(for model: PlantedHistory.Model) -> [Expectations] {
+        var strict = Expectations()
+        strict.agreement = false
+        var weak = strict
+        weak.linearizable = false
+        switch model {
+        case .register: return [strict]
+        case .set:
+            weak.allowDuplicates = false
+            return [strict, weak]
+        case .append:
+            // An imported history has no final reads that could prove a loss.
+            weak.lostAcks = nil
+            return IsolationLevel.allCases.map { level in
+                weak.isolation = level
+                return weak
+            }
+        }
+    }
+
+    private static func exitCode(of history: ValueHistory) -> Int32 {
+        SearchVerdictText(history: history, verdict: LinearizabilitySearch().check(history))
+            .exitCode
+    }
+
+    private static func exitCode(ofJepsen text: String, _ options: Expectations) throws -> Int32 {
+        let verdict: ImportedVerdict
+        switch try JepsenHistory(Array(text.utf8)) {
+        case .registers(var history):
+            history.start(from: "nil")
+            return Self.exitCode(of: history)
+        case .sets(let history):
+            verdict = ImportedVerdict(sets: history, isLinearizable: options.linearizable)
+        case .transactions(let history):
+            verdict = ImportedVerdict(transactions: history, level: options.isolation ?? .strict)
+        case .unanswered(let count): verdict = ImportedVerdict(unanswered: count)
+        }
+        return verdict.outcome.verdict.exitCode
+    }
+
+    private static func exitCodes(
+        of planted: PlantedHistory,
+        _ options: Expectations
+    ) throws -> [String: Int32] {
+        var writer = HistoryWriter()
+        writer.write(planted.run)
+        var codes = try ["run": planted.run, "file": HistoryReader.read(writer.buffer)].mapValues {
+            Judgement(of: $0, held: options).status.exitCode
+        }
+        for (name, text) in ["EDN": planted.edn, "JSON": planted.json, "log": planted.log] {
+            codes[name] = try text.map { try Self.exitCode(ofJepsen: $0, options) }
+        }
+        if let text = planted.porcupine {
+            codes["Porcupine"] = Self.exitCode(of: try .porcupineKeyValue(Array(text.utf8)))
+        }
+        return codes
+    }
+
+    @Test(arguments: PlantedHistory.Model.allCases)
+    func `each defect gets the same verdict in every format`(model: PlantedHistory.Model) throws {
+        // Four seeds give registers with and without swaps and repeated values.
+        let sample: UInt64 = model == .register ? 4 : 1
+        let seeds = TestMachine.isThorough ? 20 : sample
+        for defect in [nil] + model.defects {
+            for seed in 0..<seeds {
+                let planted = PlantedHistory(model, defect: defect, seed: seed)
+                for options in Self.options(for: model) {
+                    let codes = try Self.exitCodes(of: planted, options)
+                    let comment: Comment =
+                        "\(String(describing: defect)), seed \(seed), \(options.field): \(codes)"
+                    #expect(Set(codes.values).count == 1, comment)
+                    if defect == nil {
+                        #expect(codes["run"] == 0, comment)
+                    } else if options.linearizable || options.isolation == .strict {
+                        #expect(codes["run"] == 1, comment)
+                    }
+                }
+            }
+        }
+    }
+}
