@@ -15,14 +15,14 @@ package enum SavedText {
         return Self.endingLines(of: text)
     }
 
-    private enum Encoding {
+    package enum Encoding {
         /// `mark` is the length of the byte order mark.
         case utf8(mark: Int)
         case utf16(mark: Int, isBigEndian: Bool)
     }
 
     /// Told by the mark, or by where the zero byte of an ASCII character stands (YAML 1.2.2, 5.2).
-    private static func encoding(of bytes: [UInt8]) -> Encoding {
+    package static func encoding(of bytes: [UInt8]) -> Encoding {
         let start = (bytes.first ?? 0xFF, bytes.dropFirst().first ?? 0xFF)
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return .utf8(mark: 3) }
         switch start {
@@ -55,10 +55,7 @@ package enum SavedText {
         _ bytes: ArraySlice<UInt8>,
         isBigEndian: Bool
     ) throws(UndecodableText) -> String {
-        let (high, low) = isBigEndian ? (0, 1) : (1, 0)
-        let units = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { place in
-            UInt16(bytes[place + high]) << 8 | UInt16(bytes[place + low])
-        }
+        let units = Self.units(of: bytes, isBigEndian: isBigEndian)
         if bytes.count.isMultiple(of: 2), let text = String(validating: units, as: UTF16.self) {
             return text
         }
@@ -68,6 +65,14 @@ package enum SavedText {
             column: 1,
             reason: "the file looks like UTF-16 and is damaged; save it as UTF-8"
         )
+    }
+
+    /// The complete code units of UTF-16 in the bytes.
+    package static func units(of bytes: ArraySlice<UInt8>, isBigEndian: Bool) -> [UInt16] {
+        let (high, low) = isBigEndian ? (0, 1) : (1, 0)
+        return stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { place in
+            UInt16(bytes[place + high]) << 8 | UInt16(bytes[place + low])
+        }
     }
 
     private static func endingLines(of text: String) -> String {

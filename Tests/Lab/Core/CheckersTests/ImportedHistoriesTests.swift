@@ -83,7 +83,7 @@ import Testing
         let unknown = #expect(throws: ImportError.self) {
             try self.jepsen(["0\t:invoke\t:pop\tnil"])
         }
-        #expect(unknown?.description == "line 1: unknown function :pop")
+        #expect(unknown?.description.hasPrefix("line 1: the operation \"pop\"") == true)
     }
 
     @Test func `of Porcupine are refused at the line that makes no sense`() {

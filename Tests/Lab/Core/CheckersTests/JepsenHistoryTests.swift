@@ -157,9 +157,9 @@ import Testing
         (Self.call("txn", "[[:r 1 nil]]", "[[:r 1 #{1}]]"), "line 2: a read must return a list"),
         (Self.call("add", "1") + Self.call("write", "1"), "line 3: the operation \"write\""),
         (Self.call("write", "[1 1]") + Self.call("read", "nil"), "line 3: either all values"),
-        ("{:type :invoke :index 4}\n{:type :ok :index 3}", "line 2: the indexes"),
+        ("{:type :invoke :f :read :index 4}\n{:type :ok :index 3}", "line 2: the indexes"),
         ("{:type :ok}", "line 1: process 0 has no open call"),
-        ("[{:type :invoke}\n", "line 2: the file ends"),
+        ("[{:type :invoke :f :read}\n", "line 2: the file ends"),
         (String(repeating: "{", count: 200), "line 1: values are nested"),
     ])
     func `anything else is refused with its line`(text: String, start: String) throws {

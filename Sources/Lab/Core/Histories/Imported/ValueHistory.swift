@@ -61,12 +61,14 @@ public struct ValueHistory: Sendable {
     package var isInitialAssumed = false
     /// The noun for the numbers by which the source names its records.
     package var positionNoun = "line"
+    /// The value that stands for nil, in a history that writes nil.
+    var nilSymbol: Symbol?
 
     public init() {}
 
     /// States the initial value of every key, in which `nil` stands for an absent key.
     package mutating func start(from text: String) {
-        self.initial = text == "nil" ? nil : self.symbols.intern(text.escapingControls)
+        self.initial = text == "nil" ? self.nilSymbol : self.symbols.intern(text.escapingControls)
         self.isInitialAssumed = false
     }
 }

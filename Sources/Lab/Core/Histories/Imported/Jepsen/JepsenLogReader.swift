@@ -1,0 +1,94 @@
+/// Reads the records in a log or in `history.txt`, whose only clock is the order of the lines.
+///
+/// A log of Jepsen's early etcd tests has rules of its own, but only its later lines may show that
+/// a log is not one of these. So the lines go to both readers for as long as they accept them.
+struct JepsenLogReader {
+    private static let ellipsis = EDNName("...")
+
+    /// The number of the current line.
+    private(set) var line = 1
+
+    private let limits: ImportLimits
+    /// Between two pieces, its bytes are the start of a line.
+    private var tree = EDNTree()
+    /// The style of the first record. A log's final analysis may repeat records in another.
+    private var style: JepsenLogLine.Style?
+    private var early: EarlyEtcdLog? = EarlyEtcdLog()
+    private var builder: JepsenBuilder
+    private var builderError: ImportError?
+
+    init(limits: ImportLimits) {
+        self.limits = limits
+        self.builder = JepsenBuilder(limits: limits, positionNoun: "line")
+    }
+
+    mutating func feed(_ text: [UInt8]) throws(ImportError) {
+        let held = self.tree.bytes.count
+        self.tree.bytes += text
+        var start = 0
+        for offset in text.indices where text[offset] == UInt8(ascii: "\n") {
+            let end = held + offset
+            if start < end { try self.read(start..<end) }
+            start = end + 1
+            self.line += 1
+        }
+        self.tree.bytes.removeFirst(start)
+        try self.limits.check(recordBytes: self.tree.bytes.count, line: self.line)
+    }
+
+    /// Nil if no line had a record.
+    mutating func finish() throws(ImportError) -> JepsenReader.Content? {
+        try self.read(self.tree.bytes.indices)
+        if let history = self.early?.finish() { return .init(history: .registers(history)) }
+        if let error = self.builderError { throw error }
+        return self.builder.operations == 0 ? nil : try self.builder.finish()
+    }
+
+    private mutating func read(_ range: Range<Int>) throws(ImportError) {
+        let parts = JepsenLogLine(self.tree.bytes, range)
+        if let parts, self.builderError == nil, parts.style == self.style ?? parts.style {
+            self.style = parts.style
+            do throws(ImportError) {
+                let record = try self.record(in: parts.record)
+                try self.builder.take(record, at: Int64(self.line))
+            } catch {
+                self.builderError = .content(line: error.line, problem: error.problem)
+            }
+        }
+        do throws(ImportError) {
+            try self.early?.read(self.tree.bytes, range, parts: parts, line: self.line)
+            try self.limits.check(operations: self.early?.count ?? 0, line: self.line)
+        } catch {
+            // The builder may have given up before, or have passed over this line.
+            if let other = self.builderError, other.line < self.line { throw error }
+            guard parts?.style == .early, self.style == .early else { throw error }
+            self.early = nil
+        }
+        if self.early == nil, let error = self.builderError { throw error }
+    }
+
+    private mutating func record(in range: Range<Int>) throws(ImportError) -> JepsenRecord {
+        var parser = EDNParser(position: range.lowerBound, line: self.line, end: range.upperBound)
+        self.tree.removeValues()
+        guard let process = try? parser.value(in: &self.tree),
+            let type = try? parser.value(in: &self.tree),
+            let function = try? parser.value(in: &self.tree),
+            let value = try? parser.value(in: &self.tree), !self.isAbbreviated(value)
+        else { throw parser.error("the value is incomplete; give the test's history.edn") }
+        return JepsenRecord(
+            tree: self.tree,
+            line: self.line,
+            process: process,
+            type: type,
+            function: function,
+            value: value
+        )
+    }
+
+    /// Clojure can print `...` for the rest of a long collection.
+    private func isAbbreviated(_ value: EDNTree.Value) -> Bool {
+        (value..<self.tree.end(value)).contains {
+            self.tree.kind($0) == .word && self.tree.name($0) == Self.ellipsis
+        }
+    }
+}
