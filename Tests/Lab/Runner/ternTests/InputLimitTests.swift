@@ -66,7 +66,6 @@ import Testing
 
     @Test(arguments: [
         ("tern config", 64), ("tern run", 64), ("ternd --config-file", 1),
-        ("tern check --format jepsen", 64),
     ])
     func `a huge file is refused unread`(command: String, status: Int32) async throws {
         try self.write("")

@@ -14,7 +14,7 @@ struct CheckCommand: AsyncParsableCommand {
         commandName: "check",
         abstract: "Check a recorded run, a history or a running store.",
         usage:
-            "tern check <file> [<options>]\ntern check kubernetes --endpoint <endpoints> [<options>]",
+            "tern check <file> [<files> ...] [<options>]\ntern check kubernetes --endpoint <endpoints> [<options>]",
         discussion: """
             A run recorded by tern is checked against its expectations. Any other history is \
             checked for linearizability, watch and lease guarantees, and permissions, as far as it \
@@ -37,10 +37,13 @@ struct CheckCommand: AsyncParsableCommand {
     @Argument(help: "History file, or a run directory such as .tern/runs/latest.")
     var file: String
 
+    @Argument(help: "More histories. The exit status is the worst of all.")
+    var files: [String] = []
+
     @Option(
         help: """
-            History format: tern, jepsen (EDN or JSON with list-append transactions, registers \
-            or sets, or the log of Jepsen's etcd tests) or porcupine-kv \
+            History format: tern, jepsen (a test's directory, EDN, JSON or a log, with \
+            list-append transactions, registers or sets) or porcupine-kv \
             (Porcupine's key-value test histories).
             """
     )
@@ -48,11 +51,11 @@ struct CheckCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Level that list-append transactions must meet: read-committed, snapshot, serializable or strict. By default, the level that the run expected, or strict.",
+            "Level that list-append transactions must meet: read-committed, snapshot, serializable or strict, or Elle's name for it. By default, the level that the run expected, or strict.",
             valueName: "level"
         ),
         completion: .list(IsolationLevel.allCases.map(\.rawValue)),
-        transform: Self.level
+        transform: IsolationLevel.named
     )
     var isolation: IsolationLevel?
 
@@ -78,15 +81,6 @@ struct CheckCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "For tern check kubernetes") var tls: TLSOptions
 
-    private static func level(_ name: String) throws -> IsolationLevel {
-        guard let level = IsolationLevel(rawValue: name) else {
-            throw ValidationError(
-                "choose from \(IsolationLevel.allCases.map(\.rawValue).joined(separator: ", "))"
-            )
-        }
-        return level
-    }
-
     func validate() throws {
         if self.format != .jepsen, self.initial != nil || self.linearizable {
             throw ValidationError("--initial and --linearizable apply only to --format jepsen")
@@ -101,6 +95,9 @@ struct CheckCommand: AsyncParsableCommand {
                 )
             }
             return
+        }
+        guard self.endpoints.isEmpty || self.files.isEmpty else {
+            throw ValidationError("tern check kubernetes takes no files")
         }
         // A history or a run may have that name.
         guard self.endpoints.isEmpty, !FileManager.default.fileExists(atPath: self.file) else {
@@ -118,16 +115,33 @@ struct CheckCommand: AsyncParsableCommand {
             )
             return try await check.run(self.options)
         }
+        var statuses: [Int32] = []
+        for file in [self.file] + self.files {
+            if !self.files.isEmpty, self.options.output == .text { print("\(file):") }
+            var command = self
+            command.file = file
+            do {
+                try await command.checkFile()
+            } catch let status as ExitCode {
+                statuses.append(status.rawValue)
+            }
+        }
+        throw ExitCode(statuses.contains(1) ? 1 : statuses.max() ?? 0)
+    }
+
+    /// Prints the verdict on `file`, and throws its exit status.
+    private func checkFile() async throws {
         switch self.format {
         case .tern: try self.judge()
-        case .jepsen: try self.checkJepsen()
+        case .jepsen: try await self.checkJepsen()
         case .porcupineKeyValue:
-            try self.search(self.imported(by: ValueHistory.porcupineKeyValue))
+            try self.search(await ImportedFile(path: self.file).porcupineKeyValue())
         }
     }
 
-    private func checkJepsen() throws {
-        switch try self.imported(by: JepsenHistory.init) {
+    private func checkJepsen() async throws {
+        let content = try await ImportedFile(path: self.file).jepsen()
+        switch content.history {
         case .registers(var history):
             if let initial = self.initial { history.start(from: initial) }
             try self.search(history)
@@ -138,13 +152,24 @@ struct CheckCommand: AsyncParsableCommand {
                     "\(self.file) has transactions. Use --isolation in place of --linearizable."
                 )
             }
-            try self.show(ImportedVerdict(transactions: history, level: self.isolation ?? .strict))
+            let level = try self.level(hasRealTime: content.hasRealTime)
+            try self.show(ImportedVerdict(transactions: history, level: level))
         case .unanswered(let count): try self.show(ImportedVerdict(unanswered: count))
         case .sets(let history):
             try self.refuseIsolation()
             try self.refuseInitial()
             try self.show(ImportedVerdict(sets: history, isLinearizable: self.linearizable))
         }
+    }
+
+    private func level(hasRealTime: Bool) throws -> IsolationLevel {
+        if hasRealTime { return self.isolation ?? .strict }
+        let limit = "\(self.file) has no invocations, so strict serializability cannot be checked."
+        guard self.isolation != .strict else {
+            throw UnusableFile("\(limit) Use --isolation serializable.")
+        }
+        note("warning: \(limit) All its transactions count as concurrent.")
+        return self.isolation ?? .serializable
     }
 
     private func refuseInitial() throws {
@@ -175,37 +200,12 @@ struct CheckCommand: AsyncParsableCommand {
         throw ExitCode(verdict.outcome.verdict.exitCode)
     }
 
-    /// Reads the file of another tool.
-    private func imported<Content>(
-        by read: ([UInt8]) throws(ImportError) -> Content
-    ) throws -> Content {
-        let bytes: [UInt8]
-        do throws(PlatformError) {
-            bytes = try Files.read(self.file, bytesMax: 256 << 20)
-        } catch {
-            throw error.code == 0 ? UnusableFile("\(error)") : UnusableFile.unopened(self.file)
-        }
-        // An editor may have saved it again; what is no text is for the format's reader to refuse.
-        let saved = (try? SavedText.decode(bytes)).map { Array($0.utf8) }
-        do {
-            return try read(saved ?? bytes)
-        } catch {
-            if error.isAboutContent {
-                throw UnusableFile(
-                    "\(self.file) cannot be checked: \(error). The models are list-append, registers and sets."
-                )
-            }
-            throw UnusableFile(
-                "\(self.file) is not a \(self.format.rawValue) history: \(error). Check --format, and that the file is complete."
-            )
-        }
-    }
-
     /// Checks registers without revisions.
     private func search(_ history: ValueHistory) throws {
         guard !history.operations.isEmpty else {
+            let advice = self.format == .jepsen ? ", or give the test's history.edn" : ""
             throw UnusableFile(
-                "\(self.file) contains no operations in \(self.format.rawValue) format. Check --format."
+                "\(self.file) contains no operations in \(self.format.rawValue) format. Check --format\(advice)."
             )
         }
         try self.refuseIsolation()
@@ -224,6 +224,9 @@ struct CheckCommand: AsyncParsableCommand {
         }
         let run = RunFiles(path: argument)
         guard run.hasHistory else {
+            if ImportedFile.ofJepsenTest(in: argument) != nil {
+                throw UnusableFile("\(argument) has a history of Jepsen's. Add --format jepsen.")
+            }
             if Files.isFile("\(argument)/\(RunSet.fileName)") {
                 throw UnusableFile(
                     "\(argument) is a set of runs; give the directory of one run, as linked in its report.html."

@@ -1,0 +1,56 @@
+import Basics
+import Histories
+import Platform
+import Reports
+
+extension ImportedFile {
+    /// Porcupine's histories are small, and are parsed as a whole.
+    private static let porcupineBytesMax = 256 << 20
+
+    /// Reads a file of Jepsen's, or the history in a test's directory.
+    func jepsen() async throws -> JepsenReader.Content {
+        if Files.isDirectory(self.path) {
+            guard let file = Self.ofJepsenTest(in: self.path) else {
+                throw UnusableFile(
+                    "\(self.path) is a directory without a history.edn. Give the directory of one Jepsen test."
+                )
+            }
+            return try await file.jepsen()
+        }
+        var reader = JepsenReader()
+        do {
+            try await self.read { try reader.feed($0) }
+            let content = try reader.finish()
+            if let warning = content.warning { note("warning: \(self.path), \(warning)") }
+            return content
+        } catch let error as ImportError {
+            throw self.refusal(error, format: .jepsen)
+        }
+    }
+
+    func porcupineKeyValue() async throws -> ValueHistory {
+        var bytes: [UInt8] = []
+        try await self.read { piece in
+            guard bytes.count + piece.count <= Self.porcupineBytesMax else {
+                throw UnusableFile(
+                    "\(self.path) is too large; at most \(Self.porcupineBytesMax) bytes are read."
+                )
+            }
+            bytes += piece
+        }
+        // An editor may have saved it again; what is no text is for the format's reader to refuse.
+        let saved = (try? SavedText.decode(bytes)).map { Array($0.utf8) }
+        do {
+            return try ValueHistory.porcupineKeyValue(saved ?? bytes)
+        } catch {
+            throw self.refusal(error, format: .porcupineKeyValue)
+        }
+    }
+
+    private func refusal(_ error: ImportError, format: CheckCommand.Format) -> UnusableFile {
+        if error.isAboutContent { return UnusableFile("\(self.path) cannot be checked: \(error).") }
+        return UnusableFile(
+            "\(self.path) is not a \(format.rawValue) history: \(error). Check --format, and that the file is complete."
+        )
+    }
+}
