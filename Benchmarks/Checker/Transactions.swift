@@ -80,20 +80,6 @@ func sampleTransactions(_ size: Int, staleness: Double) throws {
     print(String(decoding: try JSONEncoder().encode(sample), as: UTF8.self))
 }
 
-/// Times the work of `tern check --format jepsen` on a file of transactions.
-func measureJepsenFile(_ path: String) throws -> Int32 {
-    let bytes = [UInt8](try Data(contentsOf: URL(fileURLWithPath: path)))
-    guard case .transactions(let history) = try JepsenHistory(bytes) else {
-        print("\(path) has no transactions")
-        return 64
-    }
-    print(ImportedVerdict(transactions: history, level: .strict).text)
-    print(
-        "file to verdict \(rounded(processorTime())) s of processor time, peak \(Int(memory("VmHWM"))) MiB"
-    )
-    return 0
-}
-
 /// Compares that check with exhaustive search; 1 if they disagree.
 func agreeOnTransactions(_ seeds: Range<UInt64>) -> Int32 {
     var status: Int32 = 0

@@ -15,7 +15,6 @@ import Histories
 //   transactions COUNT                   times the check of transactions on lists
 //   agree-transactions COUNT FIRST-SEED  compares that check with exhaustive search
 //   sample-transactions COUNT STALENESS  one sample of `transactions`, as JSON
-//   jepsen FILE                          reads and checks Jepsen's transactions, with time and memory
 //   show SEED                            prints one of the small histories with both verdicts
 //
 // Release builds on two x86-64 processors, 50 clients, 1 % unknown outcomes, worst seed:
@@ -154,8 +153,6 @@ case ("transactions", let rest) where rest.count == 1:
     exit(try measureTransactions(Int(rest[0]) ?? 0))
 case ("sample-transactions", let rest) where rest.count == 2:
     try sampleTransactions(Int(rest[0]) ?? 0, staleness: Double(rest[1]) ?? 0)
-case ("jepsen", let rest) where rest.count == 1:
-    exit(try measureJepsenFile(rest[0]))
 case ("agree-transactions", let rest) where rest.count == 2:
     let first = UInt64(rest[1]) ?? 0
     exit(agreeOnTransactions(first..<(first + (UInt64(rest[0]) ?? 0))))
@@ -191,7 +188,7 @@ default:
     print(
         "usage: tern-bench-checker generate FILE OPERATIONS KEYS SEED | measure FILE | search FILE... | "
             + "legal OPERATIONS KEYS UNKNOWN DELETES SEED COUNT | agree COUNT SEED | mutants COUNT | "
-            + "show SEED | transactions COUNT | agree-transactions COUNT SEED | jepsen FILE"
+            + "show SEED | transactions COUNT | agree-transactions COUNT SEED"
     )
     exit(64)
 }
