@@ -2,7 +2,7 @@
 ///
 /// One grammar covers both, because it skips commas and the colons before a value. Tags are ignored.
 struct EDNParser {
-    /// The meaning of a byte at the start of a value. The last two also end a word.
+    /// The meaning of a byte at the start of a value; the last two also end a word.
     private enum ByteClass: UInt8 {
         case letter, special, colon
         case blank, punctuation

@@ -8,7 +8,9 @@ struct EDNReader {
         case records(until: Unicode.Scalar?)
     }
 
-    /// Holds the latest record. Its bytes are the whole text until a record has been read.
+    /// Holds the latest record.
+    ///
+    /// Its bytes are the whole text until a record has been read.
     private(set) var tree = EDNTree()
     /// Whether the latest record, even a broken one, starts like a map.
     private(set) var isAtMap = false

@@ -11,7 +11,7 @@ struct JepsenLogReader {
     private let limits: ImportLimits
     /// Between two pieces, its bytes are the start of a line.
     private var tree = EDNTree()
-    /// The style of the first record. A log's final analysis may repeat records in another.
+    /// The style of the first record; a log's final analysis may repeat records in another.
     private var style: JepsenLogLine.Style?
     private var early: EarlyEtcdLog? = EarlyEtcdLog()
     private var builder: JepsenBuilder
