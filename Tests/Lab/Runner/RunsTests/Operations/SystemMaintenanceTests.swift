@@ -202,6 +202,19 @@ import Testing
         }
     }
 
+    @Test func `an operation waits for the first role of a leader that has just started`()
+        async throws
+    {
+        try await Shell.use { shell in
+            let slow = Self.cluster.replacing("'grep -qx", with: "'sleep 1.2; grep -qx")
+            try await Self.start(slow, in: shell)
+            try await shell.succeed("stop", "db1")
+            try #require(try await eventually { try await shell.status().leader.isEmpty })
+            try await shell.succeed("start", "db1")
+            try await Self.expect("operate db2 note", says: "succeeded", in: shell)
+        }
+    }
+
     @Test func `only one member at a time runs on damaged files`() async throws {
         try await Shell.use { shell in
             try await Self.start(Self.cluster, in: shell)

@@ -4,12 +4,15 @@ import ClusterModel
 import Clusters
 import Faults
 import Histories
+import LabPlatform
 import Launchers
 
 /// Performs the steps of operations on the first service of a system, with the commands of the cluster file.
 struct ServiceAdmin: MemberProcedures {
     /// The time for which a process must last where its readiness is unknown or in doubt.
     static let settling = Duration.seconds(2)
+    /// The time in which a leader that has just started is polled, and reports its role.
+    private static let firstRoleLimit = Duration.seconds(3)
 
     let admin: ClusterAdmin
     let hasLearners = false
@@ -41,7 +44,10 @@ struct ServiceAdmin: MemberProcedures {
     func unlistedMembers(among _: [ResolvedMember], asking _: ResolvedMember) -> [String] { [] }
 
     func requireLeader() async throws {
-        if self.hasRoles { _ = try await self.leader() }
+        guard self.hasRoles else { return }
+        let observer = self.admin.roster.observer
+        await pollUntil(within: Self.firstRoleLimit) { !observer.leader.member.isEmpty }
+        _ = try await self.leader()
     }
 
     /// The quorum of a system is unknown, so all other members must be healthy.
