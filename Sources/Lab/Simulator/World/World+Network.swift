@@ -111,6 +111,8 @@ extension World {
         }
         self.note(flight)
         guard !core.refuses(flight.message.from) else {
+            // As in the real transport, a member ignores the refusal of a proposal that it only forwards.
+            guard flight.message.from == self.nodes[flight.from].id else { return }
             return self.dismiss(self.nodes[flight.from], by: node)
         }
         guard flight.database != nil else {

@@ -13,10 +13,16 @@ final class Pipeline {
         var idleBeats = 0
     }
 
+    private struct Post {
+        let body: ByteBuffer
+        /// Whether this member only forwards it, as a follower does with a proposal.
+        let isForwarded: Bool
+    }
+
     private unowned let link: PeerLink
     private var connections: [Connection] = []
     private var dialling = 0
-    private var queue: [ByteBuffer] = []
+    private var queue: [Post] = []
     /// When no connection came about; for a moment after that nothing is tried.
     private var failed = NIODeadline.uptimeNanoseconds(0)
     private var lastFailure = ""
@@ -41,7 +47,8 @@ final class Pipeline {
         guard !self.isStopped, self.queue.count < Self.queuedMax, self.isWorthTrying else {
             return false
         }
-        self.queue.append(ByteBuffer(bytes: message.encode()))
+        let isForwarded = message.from != self.transport.options.localID
+        self.queue.append(Post(body: ByteBuffer(bytes: message.encode()), isForwarded: isForwarded))
         self.pump()
         return true
     }
@@ -82,9 +89,9 @@ final class Pipeline {
         }
     }
 
-    private func send(_ body: ByteBuffer, on connection: Connection) {
+    private func send(_ post: Post, on connection: Connection) {
         let url = connection.url
-        self.link.traffic.sentBytes += body.readableBytes
+        self.link.traffic.sentBytes += post.body.readableBytes
         var headers = PeerHeaders.request(to: url, self.transport.options)
         headers.add(name: "Content-Type", value: "application/protobuf")
         let head = HTTPRequestHead(
@@ -93,20 +100,21 @@ final class Pipeline {
             uri: Self.path,
             headers: headers
         )
-        connection.exchange.perform(head, body: body, timeout: Self.answerTimeout) { result in
-            self.ended(result, url)
+        connection.exchange.perform(head, body: post.body, timeout: Self.answerTimeout) { result in
+            self.ended(post, result, url)
             self.pump()
         }
     }
 
-    private func ended(_ result: Result<HTTPResponse, HTTPError>, _ url: MemberURL) {
+    private func ended(_ post: Post, _ result: Result<HTTPResponse, HTTPError>, _ url: MemberURL) {
         guard !self.isStopped else { return }
         switch result {
         case .success(let response) where response.status == 204:
             self.lastFailure = ""
         case .success(let response):
             self.link.failed(url)
-            self.link.refused(response)
+            // The peer refuses a message for its author's removal, which says nothing about a forwarder.
+            if !post.isForwarded { self.link.refused(response) }
             self.report(PostRefusal.text(response))
         case .failure(let error):
             self.link.failed(url)

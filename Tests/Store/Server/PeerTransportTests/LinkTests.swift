@@ -184,6 +184,26 @@ struct LinkTests {
     }
 
     @Test
+    func `a member that forwards a removed member's proposal stays`() async throws {
+        let leader = try await PeerNode.start(id: 1)
+        let follower = try await PeerNode.start(id: 2)
+        try await leader.on { recorder, _ in recorder.removed = [3] }
+        // The leader opens no stream, so the follower posts.
+        try await follower.knows([leader])
+        try await follower.send([Message(type: .prop, to: 1, from: 3)])
+        #expect(
+            try await eventually {
+                try await follower.on { recorder, _ in
+                    recorder.events.contains { "\($0)".contains("from removed member") }
+                }
+            }
+        )
+        #expect(try await follower.on { recorder, _ in recorder.removedBy.isEmpty })
+        try await leader.stop()
+        try await follower.stop()
+    }
+
+    @Test
     func `a removed member learns it from its streams and from what it posts`() async throws {
         let first = try await PeerNode.start(id: 1)
         let second = try await PeerNode.start(id: 2)
