@@ -69,6 +69,7 @@ import Workloads
         options.chores = ChoreKind.allCases.map { $0 == .reconfigure ? 30_000_000_000 : 0 }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
+        #expect(result.lossesDuringChanges > 0)
     }
 
     @Test func `a group commit delays writes briefly`() {

@@ -20,6 +20,8 @@ package struct SimulationResult {
     package var judgement: Judgement?
     package var expectations: Expectations
     package var coverage: Coverage
+    /// How often a minority was lost just after a leader had sent a change of the voters.
+    package var lossesDuringChanges: Int
     /// What happened last, in words.
     package var trace: [String]
 
@@ -57,6 +59,7 @@ extension SimulationResult {
             judgement: world.judgement,
             expectations: world.expectations,
             coverage: world.coverage,
+            lossesDuringChanges: world.lossesDuringChanges,
             trace: world.violation == nil ? [] : world.trace.lines(traceLines) + world.portrait
         )
     }

@@ -111,6 +111,7 @@ extension World {
         if self.now >= change.deadline {
             self.interruptedChange = nil
             self.loseMinority()
+            if self.isMinorityLost, change.entry != nil { self.lossesDuringChanges += 1 }
             self.awaitQuorumAgain()
         } else if change.entry == nil {
             self.changeVoters()

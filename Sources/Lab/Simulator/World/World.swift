@@ -72,6 +72,8 @@ package final class World {
     var isMinorityLost = false
     var interruptedChange: InterruptedChange?
     var interruptedChangeCount = 0
+    /// See `SimulationResult.lossesDuringChanges`.
+    var lossesDuringChanges = 0
     /// How many final reads are under way, and whether they have begun.
     var finalReads = 0
     var hasReadAll = false
