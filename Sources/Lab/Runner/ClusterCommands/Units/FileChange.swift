@@ -27,18 +27,21 @@ struct FileChange: Sendable {
         }
     }
 
-    /// Only an operation checks that the cluster can take another minor version.
+    /// A restart can take a member up by one minor version, but neither further nor back.
     private func checkReleases() throws {
         for (member, before) in zip(self.new.members, self.old.members)
         where self.new.hasBuiltInStore {
             let (store, former) = (self.new.store(of: member), self.old.store(of: before))
             guard store.binary != former.binary, let wanted = MinorVersion(store.version),
-                let current = MinorVersion(former.version), wanted != current
+                let current = MinorVersion(former.version),
+                wanted < current || wanted.minor > current.minor + 1
             else { continue }
-            let operation = wanted < current ? "downgrade" : "upgrade @all"
+            let remedy =
+                wanted < current
+                ? "first run tern downgrade --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)"
+                : "go up by one minor version at a time"
             throw ControlError(
-                "\(member.name) runs version \(current), and the file asks for \(wanted); first run"
-                    + " tern \(operation) --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)",
+                "\(member.name) runs version \(current), and the file asks for \(wanted); \(remedy)",
                 exitCode: 64
             )
         }

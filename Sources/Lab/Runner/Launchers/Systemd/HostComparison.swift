@@ -93,12 +93,23 @@ package struct HostComparison: Sendable {
             if let program = found["broken"] {
                 self.membersWithoutProgram.append((member.name, program))
             }
-            if found.hasProcess, let started = found.startedFile,
-                Self.settings(in: started) != Self.settings(in: wanted)
-            {
-                self.outdatedMembers.append(member.name)
-            }
+            if Self.isOutdated(found, wanted: wanted) { self.outdatedMembers.append(member.name) }
         }
+    }
+
+    /// Whether a unit's process started with other settings than the wanted lines have.
+    private static func isOutdated(_ unit: HostState.Unit, wanted: [String]) -> Bool {
+        guard unit.hasProcess, let started = unit.startedFile else { return false }
+        let settings = self.settings(in: wanted)
+        if self.settings(in: started) != settings { return true }
+        // Release 0.4.0 and other tools replace a file without keeping the one that was started.
+        guard let arguments = unit.olderArguments else { return false }
+        // A rendered unit has each argument on an indented line of its own.
+        let words = settings.filter { $0.hasPrefix(" ") }.map { line in
+            let word = line.drop { $0 == " " }
+            return String(word.hasSuffix(" \\") ? word.dropLast(2) : word)
+        }
+        return self.settings(in: arguments.map(UnitText.commandWord)) != words
     }
 
     /// The members with old settings that would start again on the same release.

@@ -13,6 +13,8 @@ struct HostState: Sendable {
         var file: [String]? { self.values["file"] }
         /// The lines of the file with which its process started.
         var startedFile: [String]? { self.values["started"] ?? self.file }
+        /// The arguments of its process; nil unless that is older than the file.
+        var olderArguments: [String]? { self.values["argument"] }
         var hasProcess: Bool { self["MainPID"] ?? "0" != "0" }
     }
 
@@ -47,7 +49,7 @@ struct HostState: Sendable {
             unit() {
                 echo "unit=$1"
                 properties=$(TZ=UTC systemctl $manager show "$1" -p ActiveState,SubState,Result,MainPID \\
-                    -p InvocationID,UnitFileState,NeedDaemonReload,ActiveEnterTimestamp)
+                    -p InvocationID,UnitFileState,NeedDaemonReload,ActiveEnterTimestamp,ExecMainStartTimestamp)
                 printf '%s\\n' "$properties"
                 lines file "$2"
                 lines started \(ShellWord.quoted(installer.startedFilesDirectory))/"$(value InvocationID)"
@@ -56,6 +58,10 @@ struct HostState: Sendable {
                 process=/proc/$(value MainPID)
                 if [ ! -e "$2" ] || [ -z "$(ls -A "$2/" 2>&1)" ]; then
                     ls -l "$process/fd" 2>/dev/null | grep -q '[.]wal$' || echo empty=yes
+                fi
+                start=$(date -d "$(value ExecMainStartTimestamp)" +%s 2>/dev/null || echo 0)
+                if [ "$process/exe" -ef "$1" ] && [ "$(stat -c %Y "$3" 2>/dev/null || echo 0)" -gt "$start" ]; then
+                    tr '\\0' '\\n' <"$process/cmdline" | sed '1d; s/^/argument=/' || true
                 fi
                 [ -e "$process/exe" ] && [ ! "$process/exe" -ef "$1" ] || return 0
                 if ! next=$("$1" --version 2>&1); then echo "broken=$1"
@@ -86,7 +92,7 @@ struct HostState: Sendable {
             {
                 commands.append([
                     "member", cluster.executable(of: member),
-                    cluster.effectiveWALDirectory(of: member),
+                    cluster.effectiveWALDirectory(of: member), installer.path(of: unit),
                 ])
             }
         }

@@ -11,8 +11,25 @@ extension OperationDriver {
         let cluster = await self.admin.roster.cluster
         try await self.checkIsNotBusy(cluster, for: fault)
         if !fault.kind.traits.isDisjoint(with: [.addsMember, .discardsData, .changesVersion]) {
-            self.hosts = try await self.admin.prepareHosts()
+            let (lost, changes) = try await self.admin.prepareHosts()
+            self.hosts = (lost, self.hosts.changes + changes)
         }
+        // A refusal must not hide the repairs.
+        let repairs = self.hosts.changes.map { "\nnote: \($0.detail)" }.joined()
+        do {
+            try await self.checkIsPossible(fault, action, in: cluster)
+        } catch let error as FaultNotReady {
+            throw FaultNotReady("\(error)\(repairs)")
+        } catch let error as ControlError where !repairs.isEmpty {
+            throw ControlError("\(error)\(repairs)", exitCode: error.exitCode)
+        }
+    }
+
+    private func checkIsPossible(
+        _ fault: Fault,
+        _ action: FaultAction,
+        in cluster: ResolvedCluster
+    ) async throws {
         if let problem = try await self.problem(of: fault.kind, with: action.members, in: cluster) {
             throw ControlError("\(fault): \(problem)", exitCode: 64)
         }

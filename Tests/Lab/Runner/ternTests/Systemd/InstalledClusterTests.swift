@@ -91,6 +91,60 @@ import Testing
         )
     }
 
+    @Test func `the lab notices what others did to the units`() async throws {
+        try await TestBed.system.run(
+            #"""
+            file() { cluster 'members: 1' "store: {kind: tern, flags: {snapshot-count: $1}}" >lab.yaml; }
+            units=/etc/systemd/system
+            file 7
+            exits 0 units install lab.yaml
+            sleep 1
+            touch $units/tern-lab-n1.service
+            exits 0 up lab
+            [[ $(tern status) != *'old settings'* ]]
+
+            # Release 0.4.0 kept no copy of the file with which a member had started.
+            file 8
+            exits 0 units install lab.yaml
+            rm -r /run/tern-lab.started
+            exits 0 status
+            shows 'n1 runs with its old settings'
+
+            systemctl disable tern-lab.target
+            exits 64 remove n1 --yes
+            shows 'enabled the units'
+
+            # Another user has added a member, from a copy of the state.
+            sed -i '/^Wants=tern-lab-n1/a Wants=tern-lab-n2.service' $units/tern-lab.target
+            exits 3 up lab
+            shows 'tern-lab-n2.service'
+            grep -q tern-lab-n2 $units/tern-lab.target
+            """#
+        )
+    }
+
+    @Test func `a file can take the members up by one minor version`() async throws {
+        try await TestBed.system.run(
+            #"""
+            release() {
+                printf '#!/bin/sh\n[ "$1" != --version ] || exec echo "etcd Version: %s.0"\nexec /srv/etcd "$@"\n' \
+                    $1 >/srv/etcd-$1
+                chmod +x /srv/etcd-$1
+                cluster 'members: 1' "store: {binary: /srv/etcd-$1}" >lab.yaml
+            }
+            cp "$TERN_ETCD" /srv/etcd
+            release 3.4
+            exits 0 units install lab.yaml
+            release 3.6
+            exits 64 units install lab.yaml
+            shows 'the file asks for 3.6'
+            release 3.5
+            exits 0 units install lab.yaml
+            grep -q /srv/etcd-3.5 /etc/systemd/system/tern-lab-n1.service
+            """#
+        )
+    }
+
     @Test func `a restore leaves out a lost host, and removed hosts take no backups`() async throws
     {
         try await TestBed.hosts.run(

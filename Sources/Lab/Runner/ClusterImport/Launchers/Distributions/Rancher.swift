@@ -36,7 +36,7 @@ enum Rancher {
         var launch = Launch(distribution: "k3s and RKE2", flags: Self.flags, at: position, &input)
         launch.hasUnknownProbe = true
         input.note(
-            "The copy lacks RKE2's liveness probe, which depends on its release; to include it, import agent/pod-manifests/etcd.yaml and server/db/etcd/config instead."
+            "If this is RKE2 and not k3s, the copy lacks RKE2's liveness probe, which depends on its release; to include it, import agent/pod-manifests/etcd.yaml and server/db/etcd/config instead."
         )
         launch.words += arguments.map { "--\($0.text.drop { $0 == "-" })" }
         for item in documents.flatMap({ $0["control-plane-resource-limits"]?.asList ?? [] }) {
