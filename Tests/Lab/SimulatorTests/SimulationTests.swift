@@ -38,6 +38,16 @@ import Workloads
         }
     }
 
+    @Test(arguments: SwarmShape.workloads)
+    func `every offered workload holds on a correct store`(kind: WorkloadOptions.Kind) {
+        var options = SwarmOptions(calm: 1)
+        options.workload.kind = kind
+        (options.faultPhase, options.operations, options.rate) = (5_000_000_000, 150, 50)
+        let result = Simulation.run(options)
+        #expect(result.violation == nil)
+        #expect(!result.isUndecided)
+    }
+
     @Test func `the same seed gives the same run`() {
         let first = Simulation.run(self.short(7))
         let again = Simulation.run(self.short(7))

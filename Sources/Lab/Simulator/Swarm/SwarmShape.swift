@@ -2,6 +2,11 @@ package import Workloads
 
 /// What is fixed of a run whatever its seed draws, as a command line says it.
 package struct SwarmShape: Hashable, Sendable {
+    /// The workloads that the simulator can serve, which has no apiserver, lock service or system.
+    package static let workloads: [WorkloadOptions.Kind] = [
+        .register, .kubernetes, .watch, .lease, .users, .transactions,
+    ]
+
     /// The members that the cluster is founded with, 1 to 7.
     package var voters: Int?
     package var clients: Int?

@@ -80,7 +80,7 @@ import Testing
         let lines = [
             ["--seed", "1", "--seeds", "2"], ["--voters", "8"], ["--seeds", "0"],
             ["--without", "rain"], ["shrink"], ["--seeds", "9000000000000000000"],
-            ["--seeds", "2", "--first", "18446744073709551615"],
+            ["--seeds", "2", "--first", "18446744073709551615"], ["--workload", "api"],
         ]
         for arguments in lines {
             let result = try await BuiltTool.tern(["sim"] + arguments)

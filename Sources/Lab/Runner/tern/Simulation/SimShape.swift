@@ -11,7 +11,11 @@ struct SimShape: ParsableArguments {
     @Option(help: "Number of clients, 1 to 1000.")
     var clients: Int?
 
-    @Option(help: "Client workload.")
+    @Option(
+        help: "Client workload: \(Self.workloadNames).",
+        completion: .list(SwarmShape.workloads.map(\.rawValue)),
+        transform: Self.workload(named:)
+    )
     var workload: WorkloadOptions.Kind?
 
     @Option(help: "Minimum duration of the fault phase, in simulated seconds.")
@@ -32,17 +36,6 @@ struct SimShape: ParsableArguments {
     var without: String?
 
     func validate() throws {
-        if self.workload == .lock {
-            throw ValidationError("the lock workload needs a real cluster; use 'tern run lock'")
-        }
-        if self.workload == .set {
-            throw ValidationError("the set workload needs a system; see 'tern init --system'")
-        }
-        if let workload, !workload.hasRevisions {
-            throw ValidationError(
-                "the \(workload.rawValue) workload needs a real cluster; use 'tern run'"
-            )
-        }
         if let voters, !(1...7).contains(voters) {
             throw ValidationError("--voters must be between 1 and 7, not \(voters)")
         }
@@ -61,6 +54,21 @@ struct SimShape: ParsableArguments {
                 "--without has no fault or operation named '\(name)'"
             )
         }
+    }
+
+    private static let workloadNames = SwarmShape.workloads.map(\.rawValue).joined(separator: ", ")
+
+    private static func workload(named name: String) throws -> WorkloadOptions.Kind {
+        guard let kind = WorkloadOptions.Kind(rawValue: name) else {
+            throw ValidationError("use one of \(Self.workloadNames)")
+        }
+        if kind == .set {
+            throw ValidationError("the set workload needs a system; see 'tern init --system'")
+        }
+        guard SwarmShape.workloads.contains(kind) else {
+            throw ValidationError("the \(name) workload needs a real cluster; use 'tern run'")
+        }
+        return kind
     }
 
     /// The values of `--without`, a line per group.
