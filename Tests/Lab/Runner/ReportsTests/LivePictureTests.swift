@@ -7,7 +7,10 @@ import Verdicts
 
 @Suite struct LivePictureTests {
     private struct Picture: Decodable {
-        struct Row: Decodable { var writeOutage: String }
+        struct Row: Decodable {
+            var writeOutage: String
+            var failover: String
+        }
 
         var timeline: String
         var data: String
@@ -49,6 +52,19 @@ import Verdicts
         #expect(try self.picture(history, at: 7).faults[0].writeOutage.hasSuffix(" so far"))
         history.events.append(self.phase("idle", at: 6.5))
         #expect(try self.picture(history, at: 7).faults[0].writeOutage.hasSuffix(", end not seen"))
+    }
+
+    @Test func `a failover has a field of its own, also without terms`() throws {
+        func leader(_ member: String, term: Int, at time: Double) -> LabEvent {
+            let fields: [LabEvent.Field] = [.init("member", member), .init("term", "\(term)")]
+            return LabEvent(time: SmallRun.nanoseconds(time), name: "leader", fields: fields)
+        }
+        var history = SmallRun.history()
+        history[.system] = "toy"
+        history.events = [leader("n1", term: 1, at: 0.1), self.pause(1, from: 2, to: nil)]
+        #expect(try self.picture(history, at: 7).faults[0].failover == "")
+        history.events.append(leader("n2", term: 2, at: 3))
+        #expect(try self.picture(history, at: 7).faults[0].failover.hasSuffix("s"))
     }
 
     @Test func `a fault before the load has no write outage`() throws {

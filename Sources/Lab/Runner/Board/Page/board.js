@@ -99,12 +99,11 @@ const showFaults = (faults) => {
     });
 };
 
-// After a change of leader, `newLeader` reads like "135 ms (n2, term 3)".
 const showFailover = (faults) => {
-  const fault = faults.findLast(({ newLeader }) => /, term \d+\)$/.test(newLeader));
+  const fault = faults.findLast(({ failover }) => failover);
   showTile("failover", {
     tone: "",
-    title: `Last failover: ${fault?.newLeader.split(" (")[0].replaceAll(" ", "\u00a0") ?? "none"}`,
+    title: `Last failover: ${fault?.failover.replaceAll(" ", "\u00a0") ?? "none"}`,
     detail: fault ? `after #${fault.id} ${fault.title}` : "from a fault to a new leader",
   });
 };

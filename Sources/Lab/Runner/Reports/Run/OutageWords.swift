@@ -44,11 +44,22 @@ package struct OutageWords {
             }
         case .lost(after: 0) where self.report.timeline.hasQuorums: "no quorum"
         case .lost: "none elected"
-        case .changed(0, let member, let term) where self.report.timeline.hasQuorums:
-            "with the quorum (\(self.leader(member, term: term)))"
         case .changed(let after, let member, let term):
-            "\(outage.vacancy?.lengthText ?? SpanText.rounded(after)) (\(self.leader(member, term: term)))"
+            "\(self.electionTime(after, of: outage)) (\(self.leader(member, term: term)))"
         }
+    }
+
+    /// The time to another leader, without its name; nil if the leader did not change.
+    func failover(_ outage: FaultOutage) -> String? {
+        guard !outage.isElectionCutShort, case .changed(let after, _, _) = outage.leadership else {
+            return nil
+        }
+        return self.electionTime(after, of: outage)
+    }
+
+    private func electionTime(_ length: Int64, of outage: FaultOutage) -> String {
+        if length == 0, self.report.timeline.hasQuorums { return "with the quorum" }
+        return outage.vacancy?.lengthText ?? SpanText.rounded(length)
     }
 
     /// A leader, with its term if the members report one.

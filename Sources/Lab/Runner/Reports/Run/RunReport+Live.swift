@@ -51,12 +51,13 @@ extension RunReport {
             let writes = words.gap(in: .write, of: outage).map {
                 isLoading ? $0.replacing(OutageWords.openMark, with: " so far") : $0
             }
+            let failover = isWhole ? words.failover(outage) : nil
             return .object([
                 ("id", .integer(fault.id)),
                 ("title", .string(OutageWords.title(fault))),
                 ("newLeader", .string(isWhole ? words.newLeader(outage) : "")),
                 ("writeOutage", .string(hasWrites ? writes.joined(separator: ", ") : "")),
-
+                ("failover", .string(failover ?? "")),
             ])
         }
         return JSONText.object([
