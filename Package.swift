@@ -236,7 +236,7 @@ let package = Package(
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "Checkers", "ClusterModel", "Disks", "EtcdClient", "Faults",
+                "Basics", "ClusterModel", "Disks", "EtcdClient", "Faults", "Histories",
                 "LabPlatform", "PKI",
                 "Platform", "TerminalText", "TLS", "Tracing", "YAMLFiles", yams,
             ] + nio

@@ -1,5 +1,6 @@
-package import Checkers
+import Checkers
 import Faults
+package import Histories
 
 extension ExpectationResult {
     /// The promise that a check tests, with times in nanoseconds.

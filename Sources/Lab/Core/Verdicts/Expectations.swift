@@ -1,4 +1,5 @@
-package import Checkers
+import Checkers
+package import Histories
 
 /// What a run promised, and what a verdict on it has to rest on.
 package struct Expectations: Sendable, Hashable {

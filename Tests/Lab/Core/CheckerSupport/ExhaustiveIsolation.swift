@@ -1,5 +1,5 @@
 package import Checkers
-import Histories
+package import Histories
 
 /// Decides an isolation level by executing the transactions in every order of commits.
 ///

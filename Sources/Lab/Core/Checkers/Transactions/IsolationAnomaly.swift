@@ -1,3 +1,5 @@
+package import Histories
+
 /// The anomalies of transactions, the gravest first; the raw value names the violation.
 ///
 /// The names with a G are from Adya, "Weak Consistency" (1999), and from Elle.

@@ -1,7 +1,7 @@
-import Checkers
 import Basics
 import ClusterModel
 import Faults
+import Histories
 import YAMLFiles
 
 /// The key `promises` of a system.

@@ -1,4 +1,5 @@
 import Checkers
+import Histories
 package import YAMLFiles
 import ClusterCommands
 import ClusterModel

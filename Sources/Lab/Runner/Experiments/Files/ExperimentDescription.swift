@@ -1,6 +1,6 @@
+import Histories
 package import YAMLFiles
 import Basics
-import Checkers
 import ClusterModel
 import Clusters
 import Faults

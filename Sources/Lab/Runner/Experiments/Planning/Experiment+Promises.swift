@@ -1,5 +1,5 @@
-import Checkers
 package import ClusterModel
+import Histories
 import Verdicts
 package import Workloads
 

@@ -1,4 +1,4 @@
-package import Checkers
+import Checkers
 package import Histories
 package import Verdicts
 

@@ -4,6 +4,7 @@ import ClusterModel
 import Clusters
 import Experiments
 import Faults
+import Histories
 import Platform
 import Verdicts
 import Workloads
