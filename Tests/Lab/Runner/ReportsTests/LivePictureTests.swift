@@ -60,7 +60,7 @@ import Verdicts
             return LabEvent(time: SmallRun.nanoseconds(time), name: "leader", fields: fields)
         }
         var history = SmallRun.history()
-        history[.system] = "toy"
+        history.header.append(.init("system", "toy"))
         history.events = [leader("n1", term: 1, at: 0.1), self.pause(1, from: 2, to: nil)]
         #expect(try self.picture(history, at: 7).faults[0].failover == "")
         history.events.append(leader("n2", term: 2, at: 3))

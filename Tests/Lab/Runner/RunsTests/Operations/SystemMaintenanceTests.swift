@@ -206,10 +206,10 @@ import Testing
         async throws
     {
         try await Shell.use { shell in
-            let slow = Self.cluster.replacing("'grep -qx", with: "'sleep 1.2; grep -qx")
+            let slow = Self.cluster.replacing("'grep -qx", with: "'sleep 0.6; grep -qx")
             try await Self.start(slow, in: shell)
             try await shell.succeed("stop", "db1")
-            try #require(try await eventually { try await shell.status().leader.isEmpty })
+            try await Self.expect("operate db2 note", says: "no leader", succeeds: false, in: shell)
             try await shell.succeed("start", "db1")
             try await Self.expect("operate db2 note", says: "succeeded", in: shell)
         }

@@ -46,7 +46,10 @@ struct ServiceAdmin: MemberProcedures {
     func requireLeader() async throws {
         guard self.hasRoles else { return }
         let observer = self.admin.roster.observer
-        await pollUntil(within: Self.firstRoleLimit) { !observer.leader.member.isEmpty }
+        // A run repeats a refused operation by itself.
+        if !self.admin.isOwnedByRun {
+            await pollUntil(within: Self.firstRoleLimit) { !observer.leader.member.isEmpty }
+        }
         _ = try await self.leader()
     }
 
