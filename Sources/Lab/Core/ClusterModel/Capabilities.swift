@@ -1,7 +1,7 @@
 package import Faults
 
 /// The answer to "can this fault work here?", for the command line, runs, the board and `tern doctor`.
-package struct Capabilities: Sendable {
+package final class Capabilities: Sendable {
     package enum Use: Sendable {
         case byHand
         /// A cluster that is yet to start, and will intercept the calls that its faults need.

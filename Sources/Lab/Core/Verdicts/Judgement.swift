@@ -7,7 +7,7 @@ package import Histories
 /// There is one way from what was recorded to a verdict, and it is here: `tern run`, `check`, `report`
 /// and `sim` take it, and the files they write say what came of it. It depends on the history, which
 /// tells of the faults too, and on what the run is held to; the same two give the same verdict.
-package struct Judgement: Sendable {
+package final class Judgement: Sendable {
     /// How hard the checkers try before they leave a question undecided.
     package enum Effort: Sendable {
         case full
@@ -23,10 +23,25 @@ package struct Judgement: Sendable {
     package let results: [ExpectationResult]
     package let status: RunStatus
     /// The data model's check of the order of operations.
-    private(set) var orderCheck = CheckName.linearizable
-    package private(set) var caveats = ExpectationResult.Caveats()
+    let orderCheck: CheckName
+    package let caveats: ExpectationResult.Caveats
+    /// The remarks on crashes, pauses, faults and data; nil for a judgement that was made up of its parts.
+    private let reviews: [String]?
+
     /// Sentences that follow the verdict: crashes, likely causes and next steps.
-    package private(set) var remarks: [String] = []
+    package var remarks: [String] {
+        guard let reviews = self.reviews else { return [] }
+        let history = self.course.history
+        let holds = self.status == .holds
+        var remarks = holds ? [] : self.course.exits.sentences
+        remarks += reviews
+        if !holds { remarks += MappedFilesEvent.sentences(on: history) }
+        remarks += self.advice
+        remarks += UnsupportedEvent.remarks(on: history)
+        remarks += AnomalyEvent.remarks(on: history)
+        remarks += FaultDelayEvent.remarks(on: self.course)
+        return remarks
+    }
 
     /// Judges a history.
     ///
@@ -80,27 +95,21 @@ package struct Judgement: Sendable {
         outcome.requireFinalReads(in: history)
         let effects = FaultEffects(course.faults)
         if let doubt = effects.doubt { outcome.doubt(.faultNotVerified, doubt) }
-        self.init(
-            course: course,
-            outcome: outcome,
-            results: results,
-            checks: checks,
-            restores: data.restores
-        )
+        self.course = course
+        self.outcome = outcome
+        self.results = results
+        self.checks = checks
+        self.restores = data.restores
+        self.status = Self.status(of: outcome, results, faults: course.faults)
         self.orderCheck = data.name
         self.caveats = ExpectationResult.Caveats(of: course, held: expectations)
-        self.remarks =
-            (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
-            + effects.remarks.filter { !outcome.undecided.map(\.sentence).contains($0) }
-            + (self.status == .holds ? [] : MappedFilesEvent.sentences(on: history)) + self.advice
-            + UnsupportedEvent.remarks(on: history) + AnomalyEvent.remarks(on: history)
-        self.remarks += FaultDelayEvent.remarks(on: course) + data.remarks
+        let doubts = outcome.undecided.map(\.sentence)
+        self.reviews =
+            crashes.remarks + pauses.remarks + effects.remarks.filter { !doubts.contains($0) }
+            + data.remarks
     }
 
     /// A judgement made up of its parts; the word follows from them.
-    ///
-    /// A violation, proven or expected, outweighs doubt; a fault that did not bite or did not heal is
-    /// doubt, because what the run shows is then not what it was asked.
     package init(
         course: RunCourse,
         outcome: CheckOutcome,
@@ -113,12 +122,24 @@ package struct Judgement: Sendable {
         self.results = results
         self.checks = checks
         self.restores = restores
+        self.status = Self.status(of: outcome, results, faults: course.faults)
+        self.orderCheck = .linearizable
+        self.caveats = ExpectationResult.Caveats()
+        self.reviews = nil
+    }
+
+    /// A violation outweighs doubt, and a fault that did not take effect or did not heal is doubt.
+    private static func status(
+        of outcome: CheckOutcome,
+        _ results: [ExpectationResult],
+        faults: [FaultRecord]
+    ) -> RunStatus {
         var status = outcome.status
         for result in results { status = status.combined(with: result.status) }
-        for fault in course.faults where fault.outcome != .effective {
+        for fault in faults where fault.outcome != .effective {
             status = status.combined(with: .inconclusive)
         }
-        self.status = status
+        return status
     }
 }
 

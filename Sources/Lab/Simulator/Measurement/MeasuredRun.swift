@@ -8,7 +8,7 @@ import Verdicts
 ///
 /// The history has only what the lab can see: requests, the states of processes, the records of its own
 /// faults, and the leaders that status polls find.
-package struct MeasuredRun {
+package final class MeasuredRun {
     package let result: SimulationResult
     package let truth: Truth
     /// The history as the lab would record it for a system with roles.

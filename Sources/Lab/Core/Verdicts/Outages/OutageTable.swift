@@ -3,7 +3,7 @@ import Faults
 import Histories
 
 /// Lists the figures of a run by fault.
-struct OutageTable {
+final class OutageTable {
     private struct Overlap {
         /// The times whose failed requests belong to another fault.
         var lost: [Range<Int64>] = []

@@ -3,7 +3,7 @@ package import Faults
 import Histories
 
 /// The results of an assessment's steps, from which its answers and its advice follow.
-struct ReviewEvidence {
+final class ReviewEvidence {
     /// A step that was carried out.
     struct Trial {
         let step: AssessedStep

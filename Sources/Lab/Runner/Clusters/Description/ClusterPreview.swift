@@ -7,7 +7,7 @@ import Platform
 ///
 /// Nothing is held or written. Where the cluster has run before, its record supplies the ports, so
 /// that what is shown is what `tern up` would use.
-package struct ClusterPreview: Sendable {
+package final class ClusterPreview: Sendable {
     package let cluster: ResolvedCluster
     package let notes: [String]
     private let file: String

@@ -7,7 +7,7 @@ import ClusterModel
 /// counted up per address; then what the member had when its data was written; then, for members of
 /// this machine, reserved ports; and for other hosts etcd's own 2379 and 2380, counted up by two,
 /// or the ports above those of the members that the host has already.
-struct PortPlan {
+final class PortPlan {
     struct URLs {
         var listenClient: MemberURL
         var advertiseClient: MemberURL

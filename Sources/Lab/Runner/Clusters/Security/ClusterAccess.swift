@@ -6,7 +6,7 @@ import Platform
 package import TLS
 
 /// How the members of a cluster are reached, and as whom: for everything of the lab that talks to them.
-package struct ClusterAccess: Sendable {
+package final class ClusterAccess: Sendable {
     /// Whom a client acts as.
     package enum User: Sendable {
         /// Who may do everything: root where the cluster has users, otherwise nobody in particular.

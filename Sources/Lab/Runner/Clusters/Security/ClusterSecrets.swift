@@ -8,7 +8,7 @@ package import TLS
 ///
 ///     tern-secrets/root.password
 ///     tern-secrets/etcd/{ca,client,member-NAME}.{crt,key}     as `tern pki --dir tern-secrets` has them
-package struct ClusterSecrets: Sendable {
+package final class ClusterSecrets: Sendable {
     /// Its name in a state directory, where other people's `pki` and `secrets` may lie.
     package static let name = "tern-secrets"
     /// A cluster that is left running must not end for its certificates.

@@ -1,11 +1,11 @@
 package import ClusterModel
 
 /// Renders the units of a cluster: a service per member, a target and a slice.
-package struct UnitRenderer: Sendable {
-    package var cluster: ResolvedCluster
+package final class UnitRenderer: Sendable {
+    package let cluster: ResolvedCluster
     /// What the units say they were rendered from: the cluster file's name, without directories, so
     /// that the text does not depend on where somebody keeps it.
-    package var source: String
+    package let source: String
 
     package struct Unit: Hashable, Sendable {
         /// The file name, such as `tern-three-n1.service`.

@@ -12,7 +12,7 @@ import Verdicts
 import Workloads
 
 /// A run with nothing left to decide: its directory is made and says what will happen.
-package struct RunPlan: Sendable {
+package final class RunPlan: Sendable {
     package struct Options: Sendable {
         /// The experiment as the user named it.
         package var argument: String

@@ -4,7 +4,7 @@ import Platform
 import TLS
 
 /// Puts a cluster's units, certificates and binaries on one host, and takes them away again.
-package struct UnitInstaller: Sendable {
+package final class UnitInstaller: Sendable {
     let cluster: ResolvedCluster
     package let shell: HostShell
     /// The host's members whose units the lab renders.

@@ -9,7 +9,7 @@ import Reports
 import Verdicts
 
 /// A finished run as the input of `tern replay` and `tern shrink`.
-package struct RecordedRun: Sendable {
+package final class RecordedRun: Sendable {
     package let path: String
     /// Its resolved experiment, without the faults that it skipped.
     let experiment: Experiment

@@ -14,7 +14,7 @@ import WorkloadMessages
 import Workloads
 
 /// The part of a run that is the same on every cluster: its history, load, online check and report.
-package struct RunSession: Sendable {
+package final class RunSession: Sendable {
     struct Interrupted: ExitCoded {
         let description = "interrupted"
         var exitCode: Int32 { 130 }

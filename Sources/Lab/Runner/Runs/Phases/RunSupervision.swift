@@ -12,7 +12,7 @@ import Verdicts
 import WorkloadMessages
 
 /// A run's connection to the supervisor of its cluster, whose events it records.
-package struct RunSupervision: Sendable {
+package final class RunSupervision: Sendable {
     let session: RunSession
     let directory: ClusterDirectory
     package let roster: RunRoster
