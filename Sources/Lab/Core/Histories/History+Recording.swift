@@ -123,6 +123,7 @@ extension History {
         self.operations[id].outcome = outcome
         self.operations[id].error = error
         self.operations[id].ret = outcome == .info ? .max : time
+        self.operations[id].completion = time
     }
 
     /// Appends a request that is no transaction; see `Operation.argument`.

@@ -370,6 +370,7 @@ extension HistoryReader {
         self.history.operations[id].outcome = outcome
         self.history.operations[id].error = line.error
         self.history.operations[id].ret = outcome == .info ? .max : time
+        self.history.operations[id].completion = time
         self.history.operations[id].revision = line.revision
         self.history.operations[id].term = line.term
         self.history.operations[id].succeeded = line.succeeded

@@ -118,7 +118,8 @@ public struct HistoryWriter: Sendable {
         case .info: self.begin("info")
         }
         self.number("id", Int64(id))
-        self.number("time", time ?? (operation.ret == .max ? operation.call : operation.ret))
+        let end = operation.ret == .max ? max(operation.call, operation.completion) : operation.ret
+        self.number("time", time ?? end)
         if operation.outcome == .ok {
             self.answer(operation, of: history)
         } else if operation.error != 0 {

@@ -162,6 +162,8 @@ public struct Operation: Sendable {
     public var call: Int64
     /// When the answer was recorded, after it arrived; `Int64.max` while unknown.
     public var ret: Int64
+    /// When the client stopped waiting, also with an unknown outcome; 0 while the operation is open.
+    package var completion: Int64 = 0
     /// The store revision in the answer's header; 0 without an answer.
     public var revision: Int64
     /// The Raft term in the answer's header; 0 without an answer.

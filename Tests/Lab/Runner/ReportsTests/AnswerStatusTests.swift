@@ -123,6 +123,14 @@ import Verdicts
         #expect(try self.approved(self.run(spoiling: topic)) == others)
     }
 
+    @Test(arguments: ["timeout", "Read timed out", "no answer"])
+    func `the words of an error do not change an outage`(error: String) throws {
+        var run = try self.run()
+        run.error = error
+        let outages = run.report(hang: 5_000..<6_000).judgement.course.writes.outages
+        #expect(try #require(outages.first).uncertainty < 300_000_000)
+    }
+
     @Test func `a late lab spoils all answers but that on data, and the page says so first`() throws
     {
         var run = try self.run()

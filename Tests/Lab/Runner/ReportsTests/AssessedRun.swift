@@ -79,7 +79,8 @@ struct AssessedRun {
                     at: time * 1_000_000
                 )
                 if hangs {
-                    history.complete(id, outcome: .info, error: history.label(self.error), at: 0)
+                    let end = hang.upperBound * 1_000_000
+                    history.complete(id, outcome: .info, error: history.label(self.error), at: end)
                 } else if scattered.contains(time), time.isMultiple(of: 300) {
                     let refusal = history.label("no connection")
                     history.complete(id, outcome: .fail, error: refusal, at: (time + 2) * 1_000_000)

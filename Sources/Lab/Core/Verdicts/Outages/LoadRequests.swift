@@ -74,34 +74,20 @@ struct LoadRequests: Sendable {
     }
 
     /// The time for which a request is known to have been open.
-    ///
-    /// The history has no time for the end of an unknown outcome. Any error but a timeout may have come at once.
     func wait(of operation: Operation) -> Range<Int64> {
         var end = operation.ret
-        if end == .max {
-            end = min(operation.call + self.shortestWait(of: operation), self.end)
-        }
+        if end == .max { end = min(self.end(ofUnknown: operation), self.end) }
         return operation.call..<max(operation.call, end)
     }
 
-    private func shortestWait(of operation: Operation) -> Int64 {
-        let error = self.history.labels[Int(operation.error)].lowercased()
-        let serverTimeout = min(self.timeout, Self.serverTimeoutMin)
-        // With a cause after these words, the error can come early.
-        if error.hasSuffix("request timed out") { return serverTimeout }
-        if error == "context deadline exceeded" {
-            // A member without a leader says this at its own timeout, and ternd also when it stops.
-            let member = operation.member < 0 ? "" : self.history.members[Int(operation.member)]
-            let stops = self.timeline.stops[member] ?? []
-            guard let stop = stops.first(where: { $0.upperBound > operation.call }) else {
-                return serverTimeout
-            }
-            return max(1, min(serverTimeout, stop.lowerBound - operation.call))
-        }
-        let isClientTimeout =
-            error.isEmpty || error == "timed out"
-            || ["deadline", "timeout"].contains { error.contains($0) }
-        return isClientTimeout ? self.timeout : 1
+    private func end(ofUnknown operation: Operation) -> Int64 {
+        // Any time beyond the client's timeout is the lab's.
+        let deadline = operation.call + self.timeout
+        if operation.isOpen { return deadline }
+        if operation.completion > operation.call { return min(operation.completion, deadline) }
+        // The simulator of 0.4.0 recorded no such times. Any error but a timeout may have come at once.
+        let error = self.history.labels[Int(operation.error)]
+        return error == "deadlineExceeded" ? deadline : operation.call + 1
     }
 
     /// The lab's own part of the time between the end of a request and the next call.
