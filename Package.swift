@@ -61,6 +61,13 @@ func edge(
     )
 }
 
+/// An edge that only handles configuration, so that optimising it would only slow the build.
+func unoptimised(_ path: String, _ dependencies: [Target.Dependency]) -> Target {
+    let target = edge(path, dependencies)
+    target.swiftSettings = strict + [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+    return target
+}
+
 /// The tests of one target, which see no more of it than its users do.
 func tests(
     _ path: String,
@@ -233,7 +240,7 @@ let package = Package(
             ] + nio
         ),
         edge("Shared/YAMLChecks", ["CYAMLEvents"]),
-        edge(
+        unoptimised(
             "Lab/Runner/Clusters",
             [
                 "Basics", "ClusterModel", "Disks", "EtcdClient", "Faults", "Histories",
@@ -242,8 +249,8 @@ let package = Package(
             ] + nio
         ),
         edge("Lab/Runner/YAMLFiles", ["Basics", "Faults", "Platform", "YAMLChecks", yams]),
-        edge("Lab/Runner/PKI", ["Basics", "Platform", "TLS"]),
-        edge(
+        unoptimised("Lab/Runner/PKI", ["Basics", "Platform", "TLS"]),
+        unoptimised(
             "Lab/Runner/ClusterImport",
             ["Basics", "ClusterModel", "Clusters", "Platform", "TerminalText", "YAMLFiles"]
         ),
@@ -255,14 +262,14 @@ let package = Package(
                 "Platform", "TLS", "Tracing",
             ] + nio
         ),
-        edge(
+        unoptimised(
             "Lab/Runner/Diagnostics",
             [
                 "Basics", "ClusterModel", "Clusters", "Faults", "LabPlatform", "Launchers",
                 "Platform", "TerminalText",
             ]
         ),
-        edge(
+        unoptimised(
             "Lab/Runner/Experiments",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Diagnostics",

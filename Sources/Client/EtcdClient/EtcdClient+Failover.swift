@@ -5,6 +5,8 @@ import NIOCore
 import Synchronization
 
 /// Retries, and the choice of the endpoint.
+///
+/// The loops are not specialised, because a copy for each response would be most of this module's code.
 extension EtcdClient {
     typealias Attempt<Value> =
         @Sendable (ConnectionSlot, NIODeadline) async throws(EtcdClientError) -> Value
@@ -53,6 +55,7 @@ extension EtcdClient {
     ///
     /// Earlier requests stay open, since a slow member cannot be told from one that is cut off.
     /// Each hedge stays at its endpoint, and moves later calls there only by winning.
+    @_semantics("optimize.sil.specialize.generic.never")
     private func hedging<Value: Sendable>(
         _ retries: Retries,
         every delay: Duration,
@@ -84,6 +87,7 @@ extension EtcdClient {
     }
 
     /// Makes every attempt at the endpoint `index`, or without one at the preferred endpoint.
+    @_semantics("optimize.sil.specialize.generic.never")
     private func retrying<Value: Sendable>(
         _ retries: Retries,
         at index: Int? = nil,

@@ -87,7 +87,8 @@ struct LoadRequests: Sendable {
         if operation.completion > operation.call { return min(operation.completion, deadline) }
         // The simulator of 0.4.0 recorded no such times. Any error but a timeout may have come at once.
         let error = self.history.labels[Int(operation.error)]
-        return error == "deadlineExceeded" ? deadline : operation.call + 1
+        let isTimeout = error.isEmpty || error == "deadline exceeded"
+        return isTimeout ? deadline : operation.call + 1
     }
 
     /// The lab's own part of the time between the end of a request and the next call.

@@ -104,7 +104,7 @@ package struct ClusterAdmin: Sendable {
 
     /// Repeats a step until it returns a value.
     ///
-    /// Only errors of requests and `FaultNotReady` are retried.
+    /// Only errors of requests and `FaultNotReady` are retried. It is not specialised, which shortens the build.
     ///
     /// - Parameters:
     ///   - goal: The step as an infinitive for the error message, such as `add n4`.
@@ -113,6 +113,7 @@ package struct ClusterAdmin: Sendable {
     ///   - step: Returns nil while its condition is not met.
     /// - Returns: The step's value.
     /// - Throws: `ControlError` with the last obstacle when the time is over.
+    @_semantics("optimize.sil.specialize.generic.never")
     func retry<Value>(
         _ goal: String,
         within limit: Duration? = nil,
