@@ -22,17 +22,28 @@ extension ClusterAdmin {
 
     /// Throws `FaultNotReady` if the cluster has no quorum, which no `--force` can make up for.
     func requireLeader() async throws {
-        guard await self.healthyMembers().isEmpty else { return }
+        guard await !self.mayHaveQuorum() else { return }
         guard !self.isOwnedByRun else { throw FaultNotReady("the cluster has no quorum") }
         let cluster = await self.roster.cluster
         // The lab's own connections need a moment after a host has returned.
         if cluster.members.contains(where: { !$0.isLocal }) {
-            let hasQuorum = await pollUntil(within: .seconds(5)) {
-                await !self.healthyMembers().isEmpty
-            }
+            let hasQuorum = await pollUntil(within: .seconds(5)) { await self.mayHaveQuorum() }
             if hasQuorum { return }
         }
-        throw FaultNotReady(
+        throw await self.lackOfQuorum()
+    }
+
+    func mayHaveQuorum() async -> Bool {
+        guard await !self.healthyMembers().isEmpty else { return false }
+        // In a run, the lab knows every fault. Elsewhere a member can be lost without one.
+        if self.isOwnedByRun || !self.roster.observer.census.claimants.isEmpty { return true }
+        let voters = await self.roster.cluster.voters
+        return await self.absentVoters().count * 2 < voters.count
+    }
+
+    func lackOfQuorum() async -> FaultNotReady {
+        let cluster = await self.roster.cluster
+        return FaultNotReady(
             "the cluster has no quorum; start its members with tern up \(cluster.name), or heal its"
                 + " faults. If they are lost for good, \(cluster.restoreAdvice)"
         )

@@ -158,6 +158,7 @@ package struct ClusterAdmin: Sendable {
             $0.term < $1.term
         }
         guard let claim, let member = await self.roster.cluster[claim.member] else {
+            if !self.isOwnedByRun, await !self.mayHaveQuorum() { throw await self.lackOfQuorum() }
             throw FaultNotReady("the cluster has no leader")
         }
         let client = self.clients.client(of: member)

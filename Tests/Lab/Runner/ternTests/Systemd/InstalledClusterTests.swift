@@ -162,7 +162,12 @@ import Testing
             ssh host3 '! systemctl is-active tern-lab.backup.timer'
 
             exits 0 backup saved.db --yes
-            ssh host2 'systemctl stop ssh' || true
+            # The lab still takes n2 for a running member.
+            ssh host2 'systemctl kill -s STOP tern-lab-n2; systemctl stop ssh' || true
+            has_no_leader() { [[ $(tern status) != *' leads in term'* ]]; }
+            await has_no_leader
+            exits 3 backup other.db --yes
+            shows 'no quorum'
             exits 3 restore saved.db --yes
             shows 'add --force to remove n2'
             exits 0 restore saved.db --yes --force
