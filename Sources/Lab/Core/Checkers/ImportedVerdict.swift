@@ -11,9 +11,10 @@ package struct ImportedVerdict {
     private var remarks: [String] = []
     private var fields: [(String, JSONText)] = []
 
-    package init(transactions history: History, level: IsolationLevel) {
+    /// Without `hasRealTime`, a serializable history may or may not be strictly serializable.
+    package init(transactions history: History, level: IsolationLevel, hasRealTime: Bool = true) {
         let check = IsolationCheck(of: history)
-        let missing = ElementCensus(of: history).missing
+        let missing = MissingAppends(of: history).count
         self.history = history
         self.outcome = check.outcome(at: level)
         self.claim = "the transactions meet \(level.words)."
@@ -23,7 +24,7 @@ package struct ImportedVerdict {
             ("unread_appends", .integer(check.unreadAppends)),
             ("missing_appends", .integer(missing)),
         ]
-        if check.isStrongestLevelKnown {
+        if check.isStrongestLevelKnown, hasRealTime || check.strongestLevel != .strict {
             let strongest = check.strongestLevel
             self.fields.append(("strongest_level", .string(strongest?.rawValue ?? "none")))
             self.remarks.append(

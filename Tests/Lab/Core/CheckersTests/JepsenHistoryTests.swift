@@ -35,6 +35,25 @@ import Testing
         #expect(try self.findings(Self.call("write", "1", type: type)) == ["unknown"])
     }
 
+    @Test(arguments: [
+        (["1 []"], 1), (["1 [5]", "1 []"], 0), (["2 []"], 0), (["2 [5]", "1 []"], 1),
+    ])
+    func `an append is missing if all later reads of its key miss it`(
+        reads: [String],
+        count: Int
+    ) throws {
+        let steps = ["[:r 2 []] [:append 1 5]"] + reads.map { "[:r \($0)]" }
+        let text = steps.map { Self.call("txn", "[\($0)]") }.joined()
+        guard case .transactions(let history) = try JepsenHistory(Array(text.utf8)) else {
+            Issue.record("no transactions")
+            return
+        }
+        let json = ImportedVerdict(transactions: history, level: .serializable, hasRealTime: false)
+            .json
+        #expect(json.contains("\"missing_appends\":\(count)"))
+        #expect(!json.contains("\"strict\""))
+    }
+
     @Test func `a counter is refused`() {
         #expect(throws: ImportError.self) {
             try self.findings(String(repeating: Self.call("add", "1"), count: 20))

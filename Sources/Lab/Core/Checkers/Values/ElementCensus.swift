@@ -1,6 +1,6 @@
 import Histories
 
-/// The fate of each element of the sets or lists in a history without designated final reads.
+/// The fate of each element of the sets in a history without designated final reads.
 struct ElementCensus {
     struct Element: Hashable {
         let key: Symbol
@@ -18,8 +18,6 @@ struct ElementCensus {
     private(set) var stable = 0
     /// The number of acknowledged writes that the last read neither follows nor contains.
     private(set) var unchecked = 0
-    /// The number of acknowledged writes that have later reads, all of which miss them.
-    private(set) var missing = 0
 
     private var sightings: [Element: Sightings] = [:]
     private var lastReads: [Symbol: OperationID] = [:]
@@ -70,7 +68,6 @@ struct ElementCensus {
             guard let read, operations[other].outcome == .ok else { return false }
             return operations[other].ret < operations[read].call
         }
-        if follows(lastRead, id), !follows(seen?.last, id) { self.missing += 1 }
         let proofs = [id, seen?.first].compactMap(\.self)
         if let lastRead, let proof = proofs.first(where: { follows(lastRead, $0) }) {
             self.lost.append((element, id, proof, lastRead))

@@ -153,7 +153,13 @@ struct CheckCommand: AsyncParsableCommand {
                 )
             }
             let level = try self.level(hasRealTime: content.hasRealTime)
-            try self.show(ImportedVerdict(transactions: history, level: level))
+            try self.show(
+                ImportedVerdict(
+                    transactions: history,
+                    level: level,
+                    hasRealTime: content.hasRealTime
+                )
+            )
         case .unanswered(let count): try self.show(ImportedVerdict(unanswered: count))
         case .sets(let history):
             try self.refuseIsolation()
