@@ -23,9 +23,9 @@ import Verdicts
             _ steps: [ValueStep],
             through member: String
         ) -> OperationID {
-            self.time += 10
+            self.time += 6_000_000_000
             return self.history.invoke(
-                process: Int32(self.time),
+                process: Int32(self.history.operations.count),
                 member: self.history.member(member),
                 label: self.history.label(label),
                 steps: steps,
@@ -54,7 +54,9 @@ import Verdicts
     @Test(arguments: IsolationLevel.allCases, [Outcome.info, .ok])
     func `half a transaction violates every level`(level: IsolationLevel, outcome: Outcome) {
         var script = Script(outcome)
-        for member in ["db1", "db2"] { script.read(["x": ["1"], "y": []], through: member) }
+        for member in ["db1", "db2", "db1", "db2"] {
+            script.read(["x": ["1"], "y": []], through: member)
+        }
         #expect(script.violations(of: level).first == "partial-commit")
     }
 
@@ -67,6 +69,16 @@ import Verdicts
         #expect(late.violations() == [] && late.unsettledKeys == [])
         script.read(["y": [], "x": ["1"]])
         #expect(script.violations() == ["partial-commit"])
+    }
+
+    @Test func `half a transaction is undecided without a second read through every member`() {
+        var script = Script()
+        script.read(["x": ["1"], "y": []])
+        #expect(script.violations() == [])
+        #expect(FinalElements(of: script.history).doubt != nil)
+        script.read(["x": ["1"], "y": []])
+        script.read(["z": []], through: "db2")
+        #expect(script.violations() == [])
     }
 
     @Test func `a replica that is behind proves no partial commit`() {

@@ -5,15 +5,20 @@ struct PartialCommits {
     private typealias Read = FinalElements.Read
     private typealias Append = (key: Symbol, element: Symbol, reads: [Read])
 
+    /// The nanoseconds for which a transaction must stay half applied, well within a run's repeated reads.
+    private static let durationMin: Int64 = 5_000_000_000
+
     /// The keys of all such transactions, of which some may have committed between two final reads.
     private(set) var keys: Set<Symbol> = []
     /// The evidence of the first for which that is ruled out.
     private(set) var violation: Violation?
 
     private let history: History
+    private let readerCount: Int
 
     /// `converged` has the last final read through each member, for the keys on which they agree.
-    init(of history: History, converged: [Symbol: [FinalElements.Read]]) {
+    init(of history: History, converged: [Symbol: [FinalElements.Read]], readerCount: Int) {
+        self.readerCount = readerCount
         self.history = history
         for (id, operation) in history.operations.enumerated() where operation.outcome != .fail {
             var present: [Append] = []
@@ -35,9 +40,11 @@ struct PartialCommits {
         }
     }
 
-    /// A member must show the one append before it misses the other, or it may only have been behind.
+    /// All members must have answered, and one must miss an append long after it showed the other.
     private func proof(_ id: OperationID, kept: Append, missing: Append) -> Violation? {
-        guard Set(kept.reads.map(\.member)) == Set(missing.reads.map(\.member)) else { return nil }
+        guard kept.reads.count == self.readerCount, missing.reads.count == self.readerCount else {
+            return nil
+        }
         for miss in missing.reads {
             guard let sighting = self.read(of: kept, before: miss) else { continue }
             let wording = Wording(history: self.history, shownKeys: [kept.key, missing.key])
@@ -54,21 +61,16 @@ struct PartialCommits {
         return nil
     }
 
-    /// The last operation that returned another's append before a final read, through the same member.
+    /// The last final read that returned an append long before another one, through the same member.
     private func read(of append: Append, before final: Read) -> OperationID? {
         let operations = self.history.operations
         return operations.indices.last { id in
             let operation = operations[id]
-            guard operation.outcome == .ok, operation.member == final.member else { return false }
-            var steps = self.history.valueSteps(of: operation)
-            if id == final.id {
-                steps = steps.prefix { $0.key != final.key }
-            } else if operation.ret >= operations[final.id].call {
-                return false
-            }
-            if steps.contains(where: { $0.key == append.key && $0.value == append.element }) {
-                return false
-            }
+            guard operation.outcome == .ok, operation.member == final.member,
+                operation.label == operations[final.id].label,
+                operation.ret + Self.durationMin <= operations[final.id].call
+            else { return false }
+            let steps = self.history.valueSteps(of: operation)
             return steps.indices.contains {
                 steps[$0].key == append.key
                     && self.history.values(ofStep: $0).contains(append.element)

@@ -25,6 +25,11 @@ extension Experiment {
                 description: "\(name) has no serializable reads; remove workload.reads"
             )
         }
+        guard self.expectations.allowDuplicates != true else {
+            throw UnfitExperiment(
+                description: "no isolation level allows a duplicate; remove allowDuplicates"
+            )
+        }
         guard self.disturbance != .assessment else {
             throw UnfitExperiment(
                 description: "an assessment cannot use \(name); give it a schedule"
