@@ -10,7 +10,7 @@ package enum HistoryRecord: Sendable {
 
     /// The records of a whole history in order of time, invocations in order of their ids.
     ///
-    /// An unknown outcome whose end nobody knows comes last: where it stands says nothing.
+    /// Unknown outcomes come last, because they may take effect at any time.
     package static func ordered(of history: History) -> [HistoryRecord] {
         var entries: [(time: Int64, rank: Int, record: HistoryRecord)] = []
         var latest = Int64.min

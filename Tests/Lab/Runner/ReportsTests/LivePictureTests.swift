@@ -46,7 +46,7 @@ import Verdicts
         let error = history.label("timeout")
         for (id, operation) in history.operations.enumerated()
         where operation.call > SmallRun.nanoseconds(2) {
-            history.complete(id, outcome: .info, error: error, at: operation.call)
+            history.complete(id, outcome: .info, error: error, at: operation.call + 1_000_000_000)
         }
         history.events = [self.phase("load", at: 0.4), self.pause(1, from: 2, to: nil)]
         #expect(try self.picture(history, at: 7).faults[0].writeOutage.hasSuffix(" so far"))

@@ -53,10 +53,10 @@ struct OutageSearch {
                 isAcknowledged || requests.hasFailed(operation)
             else { return nil }
             let time = requests.wait(of: operation)
+            let isUndated = operation.ret == .max && operation.completion <= operation.call
             return Attempt(
                 time: time,
-                endMax: operation.ret == .max
-                    ? operation.call + max(0, requests.timeout) : time.upperBound,
+                endMax: isUndated ? operation.call + max(0, requests.timeout) : time.upperBound,
                 member: operation.member,
                 isAcknowledged: isAcknowledged
             )
