@@ -10,10 +10,9 @@ struct FileChange: Sendable {
 
     /// Throws if a member would start without its data, or not at all.
     func check() async throws {
-        if let problem = try await HostComparison.all(of: self.old).outdatedRecord {
-            throw ControlError(problem)
-        }
-        try self.checkReleases()
+        let hosts = try await HostComparison.all(of: self.old)
+        if let problem = hosts.outdatedRecord { throw ControlError(problem) }
+        try self.checkReleases(awaitingRestart: hosts.flatMap(\.membersWithNewProgram))
         for (shell, members) in try self.new.hosts() {
             for member in members {
                 guard let before = self.old[member.name], before != member else { continue }
@@ -28,20 +27,22 @@ struct FileChange: Sendable {
     }
 
     /// A restart can take a member up by one minor version, but neither further nor back.
-    private func checkReleases() throws {
+    private func checkReleases(awaitingRestart: [String]) throws {
         for (member, before) in zip(self.new.members, self.old.members)
         where self.new.hasBuiltInStore {
             let (store, former) = (self.new.store(of: member), self.old.store(of: before))
             guard store.binary != former.binary, let wanted = MinorVersion(store.version),
-                let current = MinorVersion(former.version),
-                wanted < current || wanted.minor > current.minor + 1
+                let current = MinorVersion(former.version), wanted != current
             else { continue }
+            // Until a member has restarted, the cluster still has its former version.
+            let running = awaitingRestart.isEmpty ? current.minor : current.minor - 1
+            if wanted.minor == running || wanted.minor == running + 1 { continue }
             let remedy =
                 wanted < current
                 ? "first run tern downgrade --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)"
-                : "go up by one minor version at a time"
+                : "go up by one minor version at a time, and restart every member after each"
             throw ControlError(
-                "\(member.name) runs version \(current), and the file asks for \(wanted); \(remedy)",
+                "\(member.name) has version \(current), and the file asks for \(wanted); \(remedy)",
                 exitCode: 64
             )
         }

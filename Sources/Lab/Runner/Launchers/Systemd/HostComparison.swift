@@ -28,7 +28,7 @@ package struct HostComparison: Sendable {
     /// The running members that started with other settings.
     package private(set) var outdatedMembers: [String] = []
     /// The running members whose next start would bring another release.
-    private var membersWithNewProgram: [String] = []
+    package private(set) var membersWithNewProgram: [String] = []
     /// The running members whose next start would fail.
     private var membersWithoutProgram: [(name: String, program: String)] = []
     /// The members that have no WAL.
@@ -103,7 +103,7 @@ package struct HostComparison: Sendable {
         let settings = self.settings(in: wanted)
         if self.settings(in: started) != settings { return true }
         // Release 0.4.0 and other tools replace a file without keeping the one that was started.
-        guard let arguments = unit.olderArguments else { return false }
+        guard let arguments = unit.runningArguments else { return false }
         // A rendered unit has each argument on an indented line of its own.
         let words = settings.filter { $0.hasPrefix(" ") }.map { line in
             let word = line.drop { $0 == " " }

@@ -14,7 +14,7 @@ struct HostState: Sendable {
         /// The lines of the file with which its process started.
         var startedFile: [String]? { self.values["started"] ?? self.file }
         /// The arguments of its process; nil unless that is older than the file.
-        var olderArguments: [String]? { self.values["argument"] }
+        var runningArguments: [String]? { self.values["argument"] }
         var hasProcess: Bool { self["MainPID"] ?? "0" != "0" }
     }
 

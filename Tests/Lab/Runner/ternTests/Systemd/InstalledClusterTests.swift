@@ -141,6 +141,8 @@ import Testing
             release 3.5
             exits 0 units install lab.yaml
             grep -q /srv/etcd-3.5 /etc/systemd/system/tern-lab-n1.service
+            release 3.6
+            exits 64 units install lab.yaml
             """#
         )
     }
