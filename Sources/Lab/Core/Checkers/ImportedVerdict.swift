@@ -8,6 +8,7 @@ package struct ImportedVerdict {
     private let history: History
     /// The sentence of a valid history.
     private let claim: String
+    private var hasRealTime = true
     private var remarks: [String] = []
     private var fields: [(String, JSONText)] = []
 
@@ -22,8 +23,9 @@ package struct ImportedVerdict {
             ("isolation", .string(level.rawValue)),
             ("anomalies", .strings(check.anomalies.map(\.rawValue))),
             ("unread_appends", .integer(check.unreadAppends)),
-            ("missing_appends", .integer(missing)),
         ]
+        self.hasRealTime = hasRealTime
+        if hasRealTime { self.fields.append(("missing_appends", .integer(missing))) }
         if check.isStrongestLevelKnown, hasRealTime || check.strongestLevel != .strict {
             let strongest = check.strongestLevel
             self.fields.append(("strongest_level", .string(strongest?.rawValue ?? "none")))
@@ -71,7 +73,7 @@ package struct ImportedVerdict {
     }
 
     package var text: String {
-        let wording = Wording(history: self.history)
+        let wording = Wording(history: self.history, showsTimes: self.hasRealTime)
         var lines: [String] = []
         for violation in self.outcome.violations {
             lines.append("invalid (\(violation.name)): \(violation.sentence)")

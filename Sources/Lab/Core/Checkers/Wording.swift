@@ -5,6 +5,8 @@ struct Wording: Sendable {
     let history: History
     /// The keys whose steps are shown of a long transaction; empty for all.
     var shownKeys: [Symbol] = []
+    /// False for a history that records no times.
+    var showsTimes = true
 
     private static let textMax = 40
     private static let stepsMax = 3
@@ -25,10 +27,10 @@ struct Wording: Sendable {
         if operation.member >= 0 {
             parts[0] += " through \(self.history.members[Int(operation.member)])"
         }
-        parts.append("called at \(self.moment(operation.call))")
+        if self.showsTimes { parts.append("called at \(self.moment(operation.call))") }
         switch operation.outcome {
         case .ok:
-            parts.append("returned at \(self.moment(operation.ret))")
+            if self.showsTimes { parts.append("returned at \(self.moment(operation.ret))") }
             if operation.kind != .access, operation.kind != .values {
                 parts.append("revision \(operation.revision)")
             }
@@ -43,7 +45,8 @@ struct Wording: Sendable {
 
     /// The lines of a terminal with the detail and the witness of a violation.
     func evidence(of violation: Violation) -> [String] {
-        let wording = Wording(history: self.history, shownKeys: violation.keys)
+        var wording = self
+        wording.shownKeys = violation.keys
         let operations = violation.witness.map(wording.operation)
         let details = violation.detailLines.filter { !$0.isEmpty }.map { "  \($0)" }
         guard !violation.witnessNames.isEmpty else {

@@ -48,10 +48,11 @@ import Testing
             Issue.record("no transactions")
             return
         }
-        let json = ImportedVerdict(transactions: history, level: .serializable, hasRealTime: false)
-            .json
+        let json = ImportedVerdict(transactions: history, level: .serializable).json
         #expect(json.contains("\"missing_appends\":\(count)"))
-        #expect(!json.contains("\"strict\""))
+        let timeless =
+            ImportedVerdict(transactions: history, level: .serializable, hasRealTime: false).json
+        #expect(!timeless.contains("\"strict\"") && !timeless.contains("missing_appends"))
     }
 
     @Test func `a counter is refused`() {

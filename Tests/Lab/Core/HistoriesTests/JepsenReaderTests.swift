@@ -132,6 +132,14 @@ import Testing
         #expect(count == (prefix.hasSuffix("util - ") ? 2 : 1))
     }
 
+    @Test(arguments: [
+        "0 :invoke :read nil\n0\u{A0}:ok :read 1\n",
+        "{\"type\":\"info\"}\njepsen.util - 0 :invoke :read nil\njepsen.util - 0 :ok :read 1\n",
+    ])
+    func `a no-break space or a leading map hides no record`(text: String) throws {
+        #expect(self.words(try self.read(text.utf8)) == ["register"])
+    }
+
     @Test func `the records that a log's analysis repeats are passed over`() throws {
         let records = [":invoke :write 1", ":ok :write 1"]
         let text = self.log(records, prefix: "jepsen.util: ") + self.log(records, prefix: "")
@@ -180,6 +188,11 @@ import Testing
         ("0 :invoke :read [[:r 1 nil] [:r 2 nil]]", "long-fork"),
         ("0 :invoke :txn [[:w 1 1]]", "rw-register"),
         ("{:type :invoke :f :write}", "a write needs a value"),
+        ("0 :invoke :read nil\n0 :ok :read 1", "line 2: the last value may be cut off"),
+        ("0 :invoke :read nil\n0 :okk :read 1\n", "line 2: unknown type"),
+        ("0 :invoke :read nil\njepsen.util: 0 :ok :read 1\n", "line 2: another test"),
+        ("jepsen.util: 0 :invoke :read nil\njepsen.core: Running test:\n", "line 2: another test"),
+        ("{:type :invoke :f :read} {:type :ok :value #{1 ...}}", "abbreviated"),
         ("{\0:", "UTF-16"),
     ])
     func `a refusal names its cause`(text: String, cause: String) throws {

@@ -26,6 +26,9 @@ import Testing
         ("grep :ok $h >f; check f", 0, "has no invocations"),
         ("grep :ok $h >f; check f --isolation strict", 64, "has no invocations"),
         (#"sed 's/\[\]/["2"]/' $h >f; check f"#, 0, "both as a string and"),
+        ("touch f; check f $h", 1, "contains no operations"),
+        ("tar -czf f store; check f", 64, "is an archive"),
+        ("truncate -s 100K f; cat $h >>f; check f", 1, "invalid"),
         ("head -2 $h >f; check $h f", 1, "f:\nunknown"),
     ]
 

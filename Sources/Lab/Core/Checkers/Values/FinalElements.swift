@@ -70,7 +70,11 @@ package struct FinalElements: Sendable {
         {
             self.loss = self.violation(miss.write, miss.read, isEverywhere: miss.isEverywhere)
         }
-        let partial = PartialCommits(of: history, converged: reads.filter { self.agree($0.value) }, readerCount: readers.count)
+        let partial = PartialCommits(
+            of: history,
+            converged: reads.filter { self.agree($0.value) },
+            readerCount: readers.count
+        )
         if partial.violation == nil, let key = keys.first(where: partial.keys.contains) {
             self.note(
                 "The final reads have only a part of a transaction on \(self.text(key)), and do not show whether the rest follows."

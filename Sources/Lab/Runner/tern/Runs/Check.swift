@@ -124,6 +124,13 @@ struct CheckCommand: AsyncParsableCommand {
                 try await command.checkFile()
             } catch let status as ExitCode {
                 statuses.append(status.rawValue)
+            } catch let error as UnusableFile where !self.files.isEmpty {
+                note("tern: \(error)")
+                // So that the lines stay in step with the files.
+                if self.options.output == .json {
+                    print(JSONText.object([("error", .string("\(error)"))]).compact())
+                }
+                statuses.append(error.exitCode)
             }
         }
         throw ExitCode(statuses.contains(1) ? 1 : statuses.max() ?? 0)

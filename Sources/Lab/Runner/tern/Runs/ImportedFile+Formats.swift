@@ -15,6 +15,7 @@ extension ImportedFile {
                     "\(self.path) is a directory without a history.edn. Give the directory of one Jepsen test."
                 )
             }
+            note("reading \(file.path)")
             return try await file.jepsen()
         }
         var reader = JepsenReader()

@@ -10,6 +10,8 @@ struct ImportedFile {
         ("gzip", [0x1F, 0x8B]), ("xz", [0xFD, 0x37, 0x7A, 0x58]),
         ("zstd", [0x28, 0xB5, 0x2F, 0xFD]),
     ]
+    private static let tarMarkOffset = 257
+    private static let holeBytesMax = 256 << 20
 
     let path: String
 
@@ -65,17 +67,28 @@ struct ImportedFile {
     }
 
     private func read(from descriptor: Int32, _ take: ([UInt8]) throws -> Void) throws {
-        var piece = try self.piece(from: descriptor)
+        var piece = try self.firstPiece(from: descriptor)
         if let program = Self.unpacker(of: piece) {
             throw UnusableFile("\(self.path) is still compressed. Unpack it with \(program) -dc.")
         }
-        if piece.count == JepsenReader.pieceBytes, piece.allSatisfy({ $0 == 0 }) {
-            throw UnusableFile("\(self.path) is not text: it starts with zero bytes.")
+        if piece.dropFirst(Self.tarMarkOffset).starts(with: "ustar".utf8), piece.contains(0) {
+            throw UnusableFile("\(self.path) is an archive. Unpack it with tar -xf.")
         }
         while !piece.isEmpty {
             try take(piece)
             piece = try self.piece(from: descriptor)
         }
+    }
+
+    /// Skips the hole at the start of a log that was truncated while it was written.
+    private func firstPiece(from descriptor: Int32) throws -> [UInt8] {
+        let zeros = [UInt8](repeating: 0, count: JepsenReader.pieceBytes)
+        for skipped in stride(from: 0, to: Self.holeBytesMax, by: zeros.count) {
+            let piece = try self.piece(from: descriptor)
+            if piece.count == zeros.count, memcmp(piece, zeros, zeros.count) == 0 { continue }
+            return skipped == 0 ? piece : Array(piece.drop { $0 == 0 })
+        }
+        throw UnusableFile("\(self.path) is not text: it starts with zero bytes.")
     }
 
     /// Empty at the end.
@@ -84,7 +97,7 @@ struct ImportedFile {
         while true {
             let count = Glibc.read(descriptor, &bytes, bytes.count)
             if count >= 0 { return Array(bytes[..<count]) }
-            if errno != EINTR { throw PlatformError("reading", self.path) }
+            if errno != EINTR { throw UnusableFile("\(PlatformError("reading", self.path)).") }
         }
     }
 }

@@ -24,7 +24,7 @@ struct EarlyEtcdLog {
         guard range.contains(where: { bytes[$0] >= 0x80 }) else {
             return try self.take(parts, in: bytes, line: line)
         }
-        // A copy from a web page may have no-break spaces.
+        // In these logs, every kind of Unicode space separates words.
         let words = String(decoding: bytes[range], as: UTF8.self).split(
             whereSeparator: \.isWhitespace
         )

@@ -95,6 +95,11 @@ struct JepsenBuilder {
         if let call = self.open.removeValue(forKey: process) { return call }
         if self.missingInvocation == nil {
             let error = record.error("process \(process) has no open call")
+            // A log may start with a map such as {"type": "info"}, which is no record at all.
+            let fields = [record.process, record.function, record.value]
+            if self.operations == 0, fields.allSatisfy({ record.tree.kind($0) == .null }) {
+                throw ImportError(line: error.line, problem: error.problem)
+            }
             guard self.operations == 0, Self.function(of: record, default: .txn) == .txn,
                 record.tree.kind(record.value) == .list
             else { throw error }

@@ -54,7 +54,8 @@ struct JepsenLogLine {
         self.function = Self.keyword(bytes, function)
         self.value = rest
         // Other output has lines like `3 :a :b` too.
-        if style == .bare, self.type != .invoke, self.type.outcome == nil { return nil }
+        let hasType = self.type == .invoke || self.type.outcome != nil
+        if style == .bare, !hasType, JepsenCall.Function(self.function) == nil { return nil }
     }
 
     /// Takes the next word from `rest`; empty if there is none.

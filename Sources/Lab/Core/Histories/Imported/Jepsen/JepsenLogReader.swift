@@ -3,7 +3,7 @@
 /// A log of Jepsen's early etcd tests has rules of its own, but only its later lines may show that
 /// a log is not one of these. So the lines go to both readers for as long as they accept them.
 struct JepsenLogReader {
-    private static let ellipsis = EDNName("...")
+    private static let startOfTest = Array("Running test".utf8)
 
     /// The number of the current line.
     private(set) var line = 1
@@ -41,11 +41,49 @@ struct JepsenLogReader {
         try self.read(self.tree.bytes.indices)
         if let history = self.early?.finish() { return .init(history: .registers(history)) }
         if let error = self.builderError { throw error }
+        try self.checkLastLineIsWhole()
         return self.builder.operations == 0 ? nil : try self.builder.finish()
     }
 
+    /// A test that crashed may have logged `1` for a read of `12`.
+    private func checkLastLineIsWhole() throws(ImportError) {
+        let bytes = self.tree.bytes
+        guard let parts = JepsenLogLine(bytes, bytes.indices), parts.style == self.style,
+            parts.type.outcome == .ok, JepsenCall.Function(parts.function) == .read,
+            let last = bytes.last, !"]})\" \t".utf8.contains(last)
+        else { return }
+        throw .content(
+            line: self.line,
+            problem: "the last value may be cut off; end its line, or delete it"
+        )
+    }
+
+    /// Throws if a line shows that the log has more than one history.
+    private func checkIsSameTest(_ range: Range<Int>, _ parts: JepsenLogLine?) throws(ImportError) {
+        guard let style = self.style else { return }
+        let isAnother =
+            switch parts?.style {
+            case nil: range.contains { self.tree.bytes[$0...].starts(with: Self.startOfTest) }
+            case .logger: style != .logger
+            case .early: style == .logger
+            case .bare: false
+            }
+        guard isAnother else { return }
+        throw .content(line: self.line, problem: "another test starts here; check one at a time")
+    }
+
+    /// A copy from a web page may have no-break spaces.
+    private mutating func replaceNoBreakSpaces(in range: Range<Int>) {
+        for start in range.dropLast()
+        where self.tree.bytes[start] == 0xC2 && self.tree.bytes[start + 1] == 0xA0 {
+            self.tree.bytes.replaceSubrange(start...(start + 1), with: "  ".utf8)
+        }
+    }
+
     private mutating func read(_ range: Range<Int>) throws(ImportError) {
+        self.replaceNoBreakSpaces(in: range)
         let parts = JepsenLogLine(self.tree.bytes, range)
+        try self.checkIsSameTest(range, parts)
         if let parts, self.builderError == nil, parts.style == self.style ?? parts.style {
             self.style = parts.style
             do throws(ImportError) {
@@ -85,10 +123,7 @@ struct JepsenLogReader {
         )
     }
 
-    /// Clojure can print `...` for the rest of a long collection.
     private func isAbbreviated(_ value: EDNTree.Value) -> Bool {
-        (value..<self.tree.end(value)).contains {
-            self.tree.kind($0) == .word && self.tree.name($0) == Self.ellipsis
-        }
+        (value..<self.tree.end(value)).contains(where: self.tree.isEllipsis)
     }
 }

@@ -37,6 +37,9 @@ struct JepsenSymbols {
         in record: JepsenRecord
     ) throws(ImportError) -> Symbol {
         guard record.tree.isScalar(value) else { throw Self.notScalar(value, in: record) }
+        if record.tree.isEllipsis(value) {
+            throw record.error("the value is abbreviated; print it without *print-length*")
+        }
         let symbol: Symbol
         if record.tree.integerSuffixLength(value) > 0, let text = record.tree.text(value) {
             symbol = self.table.intern(text.escapingControls)
@@ -92,6 +95,15 @@ struct JepsenSymbols {
         return record.unsupported(
             "a key or value must be a number, a string or a keyword, not \(tree.quoted(value))"
         )
+    }
+}
+
+extension EDNTree {
+    private static let ellipsis = EDNName("...")
+
+    /// Clojure can print `...` for the rest of a long collection.
+    func isEllipsis(_ value: Value) -> Bool {
+        self.kind(value) == .word && self.name(value) == Self.ellipsis
     }
 }
 
