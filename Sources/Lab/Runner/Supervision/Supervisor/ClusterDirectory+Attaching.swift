@@ -73,7 +73,7 @@ extension ClusterDirectory {
         }
     }
 
-    /// Waits while a supervisor holds the lock but has no record yet, as while it connects to the hosts.
+    /// Waits while a supervisor holds the lock without a record, as while it connects to the hosts or exits.
     package func awaitStartingSupervisor() async throws {
         guard Files.exists(self.lockPath) else { return }
         try await pollUntil(within: .seconds(60)) {
@@ -83,9 +83,12 @@ extension ClusterDirectory {
 
     /// Starts a supervisor for installed units, and gives it a moment to observe the members.
     private func attach() async throws {
+        try await self.awaitStartingSupervisor()
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
         do {
-            _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+            if !self.isSupervised {
+                _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+            }
         } catch {
             // Another command may have been faster.
             try await self.awaitStartingSupervisor()

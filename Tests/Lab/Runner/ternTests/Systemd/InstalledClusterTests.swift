@@ -110,6 +110,12 @@ import Testing
             exits 0 status
             shows 'n1 runs with its old settings'
 
+            # A supervisor that exits holds its lock for a while.
+            kill -9 "$(supervisor)"
+            flock state/tern/clusters/lab/supervisor.lock sh -c 'touch held; sleep 3' &
+            await test -e held
+            exits 0 status
+
             systemctl disable tern-lab.target
             exits 64 remove n1 --yes
             shows 'enabled the units'
