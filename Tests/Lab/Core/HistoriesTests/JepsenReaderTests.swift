@@ -192,7 +192,7 @@ import Testing
         ("0 :invoke :read nil\n0 :okk :read 1\n", "line 2: unknown type"),
         ("0 :invoke :read nil\njepsen.util: 0 :ok :read 1\n", "line 2: another test"),
         ("jepsen.util: 0 :invoke :read nil\njepsen.core: Running test:\n", "line 2: another test"),
-        ("{:type :invoke :f :read} {:type :ok :value #{1 ...}}", "abbreviated"),
+        ("{:type :invoke :f :read} {:type :ok :value ...}", "abbreviated"),
         ("{\0:", "UTF-16"),
     ])
     func `a refusal names its cause`(text: String, cause: String) throws {

@@ -139,15 +139,17 @@ import Testing
                 cluster 'members: 1' "store: {binary: /srv/etcd-$1}" >lab.yaml
             }
             cp "$TERN_ETCD" /srv/etcd
-            release 3.4
+            minor=$(/srv/etcd --version | sed -n 's/^etcd Version: 3[.]\([0-9]*\).*/\1/p')
+            next=3.$((minor + 1)) later=3.$((minor + 2))
+            cluster 'members: 1' 'store: {binary: /srv/etcd}' >lab.yaml
             exits 0 units install lab.yaml
-            release 3.6
+            release $later
             exits 64 units install lab.yaml
-            shows 'the file asks for 3.6'
-            release 3.5
+            shows "the file asks for $later"
+            release $next
             exits 0 units install lab.yaml
-            grep -q /srv/etcd-3.5 /etc/systemd/system/tern-lab-n1.service
-            release 3.6
+            grep -q /srv/etcd-$next /etc/systemd/system/tern-lab-n1.service
+            release $later
             exits 64 units install lab.yaml
             """#
         )
