@@ -127,6 +127,7 @@ import Testing
     func `a failed cas counts only in an early log`(prefix: String) throws {
         let records = [
             ":invoke :write 1", ":ok :write 1", ":invoke :cas [1 2]", ":fail :cas [1 2]",
+            ":invoke :cas [1 3]", ":fail :cas [1 3] :connection-refused",
         ]
         let count = self.words(try self.read(self.log(records, prefix: prefix).utf8)).count
         #expect(count == (prefix.hasSuffix("util - ") ? 2 : 1))
@@ -193,6 +194,10 @@ import Testing
         ("0 :invoke :read nil\njepsen.util: 0 :ok :read 1\n", "line 2: another test"),
         ("jepsen.util: 0 :invoke :read nil\njepsen.core: Running test:\n", "line 2: another test"),
         ("{:type :invoke :f :read} {:type :ok :value ...}", "abbreviated"),
+        ("jepsen.util - 0 :invoke :read nil\njepsen.util - 0 :ok :read ni", "cut off"),
+        ("jepsen.util - 0 :invoke :read nil\njepsen.util - 0 :ok :read\t", "cut off"),
+        ("0 :invoke :write 1\nc1 :invoke :read nil\n", "line 2: a process must be a number"),
+        ("jepsen.util - :r :invoke :read nil\n", "a process must be a number"),
         ("{\0:", "UTF-16"),
     ])
     func `a refusal names its cause`(text: String, cause: String) throws {

@@ -1,7 +1,7 @@
 /// Reads the log of one of Jepsen's early etcd tests.
 ///
-/// It has one register, which starts as nil. A value is any text, and a compare-and-set fails only
-/// if it finds another value.
+/// It has one register, which starts as nil. A value is any text, and a compare-and-set that fails
+/// without an error has found another value.
 struct EarlyEtcdLog {
     private var history = ValueHistory()
     /// The position of each process's open operation.
@@ -32,6 +32,19 @@ struct EarlyEtcdLog {
         try self.take(JepsenLogLine(plain, plain.indices), in: plain, line: line)
     }
 
+    /// Whether nil or a written value starts with these bytes, and is longer.
+    func hasValue(extending start: ArraySlice<UInt8>) -> Bool {
+        var values = ["nil"]
+        for operation in self.history.operations {
+            switch operation.action {
+            case .write(let value), .compareAndSet(_, let value, _):
+                if value != .writtenNil { values.append(self.history.symbols.text(of: value)) }
+            default: break
+            }
+        }
+        return values.contains { $0.utf8.count > start.count && $0.utf8.starts(with: start) }
+    }
+
     /// Nil if the log had no such lines.
     mutating func finish() -> ValueHistory? {
         guard self.count > 0 else { return nil }
@@ -46,6 +59,9 @@ struct EarlyEtcdLog {
         line: Int
     ) throws(ImportError) {
         guard let parts, parts.style == .early else { return }
+        guard let process = parts.process else {
+            throw .content(line: line, problem: "a process must be a number or the nemesis")
+        }
         var value: [UInt8] = []
         var rest = parts.value
         while case let word = JepsenLogLine.word(bytes, from: &rest), !word.isEmpty {
@@ -53,17 +69,17 @@ struct EarlyEtcdLog {
             value += bytes[word]
         }
         if let outcome = parts.type.outcome {
-            return try self.complete(parts.process, outcome: outcome, value: value, line: line)
+            return try self.complete(process, outcome: outcome, value: value, line: line)
         }
         guard parts.type == .invoke else { throw .content(line: line, problem: "unknown type") }
-        guard self.open.updateValue(self.count, forKey: parts.process) == nil else {
-            throw .content(line: line, problem: "process \(parts.process) already has an open call")
+        guard self.open.updateValue(self.count, forKey: process) == nil else {
+            throw .content(line: line, problem: "process \(process) already has an open call")
         }
         let action = try self.action(parts.function, value: value, line: line)
         self.history.operations.append(
             ValueOperation(
                 source: line,
-                process: parts.process,
+                process: process,
                 key: self.register,
                 action: action,
                 call: Int64(line),
@@ -113,6 +129,9 @@ struct EarlyEtcdLog {
         case (_, .info): return
         case (.read, .ok):
             self.history.operations[position].action = .read(self.symbol(value, value.indices))
+        case (.compareAndSet, .fail) where value.dropLast().contains(UInt8(ascii: "]")):
+            // An error follows the pair, so the comparison may never have happened.
+            self.dropped.insert(position)
         case (.compareAndSet(let expected, let new, _), _):
             self.history.operations[position].action = .compareAndSet(
                 expected: expected,

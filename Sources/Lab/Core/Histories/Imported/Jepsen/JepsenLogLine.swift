@@ -16,7 +16,8 @@ struct JepsenLogLine {
     private static let colon = EDNName(":")
 
     let style: Style
-    let process: Int64
+    /// Nil if it is no number, which the readers refuse.
+    let process: Int64?
     /// The text from the process to the end of the line.
     let record: Range<Int>
     let type: EDNName
@@ -44,18 +45,21 @@ struct JepsenLogLine {
         let number = Self.word(bytes, from: &rest)
         let type = Self.word(bytes, from: &rest)
         let function = Self.word(bytes, from: &rest)
-        guard !function.isEmpty, style == .early || bytes[type.lowerBound] == UInt8(ascii: ":"),
-            let process = Int64(String(decoding: bytes[number], as: UTF8.self))
+        guard !function.isEmpty, style == .early || bytes[type.lowerBound] == UInt8(ascii: ":")
         else { return nil }
         self.style = style
-        self.process = process
+        self.process = Int64(String(decoding: bytes[number], as: UTF8.self))
         self.record = record
         self.type = Self.keyword(bytes, type)
         self.function = Self.keyword(bytes, function)
         self.value = rest
         // Other output has lines like `3 :a :b` too.
         let hasType = self.type == .invoke || self.type.outcome != nil
-        if style == .bare, !hasType, JepsenCall.Function(self.function) == nil { return nil }
+        let hasFunction = JepsenCall.Function(self.function) != nil
+        if style == .bare, !hasType, !hasFunction { return nil }
+        if self.process == nil {
+            guard hasType, hasFunction, Self.keyword(bytes, number) != .nemesis else { return nil }
+        }
     }
 
     /// Takes the next word from `rest`; empty if there is none.

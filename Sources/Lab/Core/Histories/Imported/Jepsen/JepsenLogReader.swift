@@ -39,9 +39,9 @@ struct JepsenLogReader {
     /// Nil if no line had a record.
     mutating func finish() throws(ImportError) -> JepsenReader.Content? {
         try self.read(self.tree.bytes.indices)
+        try self.checkLastLineIsWhole()
         if let history = self.early?.finish() { return .init(history: .registers(history)) }
         if let error = self.builderError { throw error }
-        try self.checkLastLineIsWhole()
         return self.builder.operations == 0 ? nil : try self.builder.finish()
     }
 
@@ -49,9 +49,15 @@ struct JepsenLogReader {
     private func checkLastLineIsWhole() throws(ImportError) {
         let bytes = self.tree.bytes
         guard let parts = JepsenLogLine(bytes, bytes.indices), parts.style == self.style,
-            parts.type.outcome == .ok, JepsenCall.Function(parts.function) == .read,
-            let last = bytes.last, !"]})\" \t".utf8.contains(last)
+            parts.type.outcome == .ok, JepsenCall.Function(parts.function) == .read
         else { return }
+        var rest = parts.value
+        let value = bytes[JepsenLogLine.word(bytes, from: &rest)]
+        if parts.style == .early, let early = self.early {
+            guard rest.isEmpty, early.hasValue(extending: value) else { return }
+        } else {
+            guard rest.isEmpty, let last = value.last, !"]})\"".utf8.contains(last) else { return }
+        }
         throw .content(
             line: self.line,
             problem: "the last value may be cut off; end its line, or delete it"
