@@ -38,9 +38,13 @@ struct FileChange: Sendable {
             let running = awaitingRestart.isEmpty ? current.minor : current.minor - 1
             if wanted.minor == running || wanted.minor == running + 1 { continue }
             let remedy =
-                wanted < current
-                ? "first run tern downgrade --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)"
-                : "go up by one minor version at a time, and restart every member after each"
+                if wanted > current {
+                    "go up by one minor version at a time, and restart every member after each"
+                } else if current.minor >= 6 {
+                    "first run tern downgrade --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)"
+                } else {
+                    "a cluster cannot go back from that version, so keep \(former.binary) in the file"
+                }
             throw ControlError(
                 "\(member.name) has version \(current), and the file asks for \(wanted); \(remedy)",
                 exitCode: 64

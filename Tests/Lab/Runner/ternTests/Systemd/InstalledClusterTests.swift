@@ -146,6 +146,9 @@ import Testing
             release $later
             exits 64 units install lab.yaml
             shows "the file asks for $later"
+            release 3.$((minor - 1))
+            exits 64 units install lab.yaml
+            [ $minor -ge 6 ] || shows 'cannot go back'
             release $next
             exits 0 units install lab.yaml
             grep -q /srv/etcd-$next /etc/systemd/system/tern-lab-n1.service
