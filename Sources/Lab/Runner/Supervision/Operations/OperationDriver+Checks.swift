@@ -15,13 +15,13 @@ extension OperationDriver {
             self.hosts = (lost, self.hosts.changes + changes)
         }
         // A refusal must not hide the repairs.
-        let repairs = self.hosts.changes.map { "\nnote: \($0.detail)" }.joined()
+        let repairs = self.hosts.changes.map { "note: \($0.detail)\n" }.joined()
         do {
             try await self.checkIsPossible(fault, action, in: cluster)
         } catch let error as FaultNotReady {
-            throw FaultNotReady("\(error)\(repairs)")
+            throw FaultNotReady("\(repairs)\(error)")
         } catch let error as ControlError where !repairs.isEmpty {
-            throw ControlError("\(error)\(repairs)", exitCode: error.exitCode)
+            throw ControlError("\(repairs)\(error)", exitCode: error.exitCode)
         }
     }
 
