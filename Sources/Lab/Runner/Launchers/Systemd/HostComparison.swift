@@ -37,21 +37,27 @@ package struct HostComparison: Sendable {
     package private(set) var backups: BackupHealth?
 
     /// Examines all hosts at once; there are none unless the cluster has lasting units.
-    package static func all(of cluster: ResolvedCluster) async throws -> [HostComparison] {
+    ///
+    /// `newHost` is about to get a member, so it has as much time to answer as the hosts with members.
+    package static func all(
+        of cluster: ResolvedCluster,
+        newHost: String? = nil
+    ) async throws -> [HostComparison] {
         guard cluster.hasLastingUnits else { return [] }
         return try await cluster.installers().map { installer in
-            Task<HostComparison, any Error> { await HostComparison(installer) }
+            Task<HostComparison, any Error> { await HostComparison(installer, newHost: newHost) }
         }.values()
     }
 
-    package init(_ installer: UnitInstaller) async {
+    package init(_ installer: UnitInstaller, newHost: String? = nil) async {
+        let mayBeGone = installer.isFormer && installer.shell.name != newHost
         self.installer = installer
         do {
-            let limit = installer.isFormer ? Self.formerHostLimit : .seconds(30)
+            let limit = mayBeGone ? Self.formerHostLimit : .seconds(30)
             self.compare(try await HostState(of: installer, within: limit))
         } catch {
             self.failure = (error as? ClustersError)?.reason ?? "\(error)"
-            self.isLost = installer.isFormer
+            self.isLost = mayBeGone
             if !self.isLost { self.isLost = await !installer.shell.isReachable() }
         }
     }

@@ -8,10 +8,10 @@ extension ClusterAdmin {
     /// Finds the hosts that cannot be reached now, and corrects the unit files on the others.
     ///
     /// A host that has returned may lack changes, and may still run a member that was removed.
-    func prepareHosts() async throws -> (lost: [String], changes: [ProbeResult]) {
+    func prepareHosts(newHost: String?) async throws -> (lost: [String], changes: [ProbeResult]) {
         guard !self.isOwnedByRun else { return ([], []) }
         let cluster = await self.roster.cluster
-        let hosts = try await HostComparison.all(of: cluster)
+        let hosts = try await HostComparison.all(of: cluster, newHost: newHost)
         await self.roster.launchers.systemd?.noteLostHosts(hosts.lostHosts)
         let changes = try await self.roster.directory.convergeUnits(of: cluster, on: hosts)
         return (hosts.lostHosts, changes.map { .result("tern", $0) })
@@ -45,7 +45,7 @@ extension ClusterAdmin {
             ?? cluster.newMember(name, like: cluster.model(avoiding: lostHosts), ports: nil)
         guard !lostHosts.contains(member.host) else {
             return
-                "its host \(member.host) cannot be reached; choose another name, or give it another"
+                "its host \(member.host) cannot be reached; retry when ssh works again, or give it another"
                 + " host in the cluster file and apply the file"
         }
         if let other = cluster.describedMember(name).flatMap(cluster.member(collidingWith:)) {

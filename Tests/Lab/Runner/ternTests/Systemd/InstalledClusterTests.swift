@@ -186,6 +186,11 @@ import Testing
             exits 0 restore saved.db --yes --force
             [ "$(tern exec ternctl get key --print-value-only)" = kept ]
 
+            # A host without members that answers slowly is not lost.
+            ssh host3 'cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl' <<'END'
+            #!/bin/sh
+            rm "$0"; ln -s /usr/bin/systemctl "$0"; sleep 6; exec /usr/bin/systemctl "$@"
+            END
             exits 0 add n3 --learner
             tern exec ternctl put key after-the-restore
             await ssh host3 grep -q after-the-restore $latest
