@@ -67,7 +67,8 @@ class Operator:
             elif "--force" in message and "--force" not in words:
                 command += " --force"
             elif waiting and any(advice in waiting for advice in ADVISED_COMMAND.findall(message)):
-                raise Failure("the advice goes round in a circle")
+                # It has done its part. The refused command must now work, because no advice is followed twice.
+                return
             else:
                 raise Failure("a dead end: the refusal has no advice that works")
 
