@@ -101,6 +101,7 @@ import Testing
         ("members: 3", nil),
         ("members: 3\nlinks: proxy\nsystemd: {restart: \"no\"}", nil),
         ("members: 5", "with 3 members of etcd VERSION, not with 5 members of etcd"),
+        ("members: [{name: a}, {name: b}, {name: c}]", "with n1, n2, n3, not with a, b, c"),
         (
             "members: 3\nstore: {kind: tern}",
             "with 3 members of etcd VERSION, not with 3 members of tern"

@@ -23,6 +23,13 @@ extension ClusterSpec {
         let kinds = [running.storeKind] + running.stores.map(\.kind)
         guard self.hasKnownMembers(of: running), kinds.contains(self.store.kind) || !self.hasStore
         else {
+            if names.count == self.members.count, kinds.contains(self.store.kind) {
+                let asked = self.members.map(\.name).joined(separator: ", ")
+                return Difference(
+                    phrase: "with \(names.joined(separator: ", ")), not with \(asked)",
+                    fitsData: false
+                )
+            }
             let real = ClusterSpec.size(names.count, running.storeKind, running.version)
             return Difference(phrase: "with \(real), not with \(wanted)", fitsData: false)
         }
