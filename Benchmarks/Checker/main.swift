@@ -90,7 +90,7 @@ func measure(_ path: String) throws {
 func search(_ path: String) throws {
     let bytes = [UInt8](try Data(contentsOf: URL(fileURLWithPath: path)))
     let isLog = path.hasSuffix(".log")
-    let history = try isLog ? ValueHistory.jepsen(bytes) : .porcupineKeyValue(bytes)
+    let history = ValueHistory(of: try isLog ? JepsenReader.read(bytes) : PorcupineReader.read(bytes))
     var rounds = 0
     let start = processorTime()
     var verdict = SearchVerdict.linearizable

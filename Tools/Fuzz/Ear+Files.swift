@@ -118,12 +118,12 @@ extension Ear {
                 _ = Judgement(of: history, held: .unspoken, effort: .brief).sentence
             }
             let search = LinearizabilitySearch(statesMax: 10_000)
-            if let history = try? ValueHistory.jepsen(Array(random.damaged(jepsen).utf8)) {
-                _ = search.check(history)
+            if let history = try? JepsenReader.read(Array(random.damaged(jepsen).utf8)) {
+                _ = RegisterCheck(of: history, search: search)
             }
             let bytes = Array(random.damaged(porcupine).utf8)
-            if let history = try? ValueHistory.porcupineKeyValue(bytes) {
-                _ = search.check(history)
+            if let history = try? PorcupineReader.read(bytes) {
+                _ = RegisterCheck(of: history, search: search)
             }
         }
     }

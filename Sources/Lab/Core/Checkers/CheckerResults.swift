@@ -18,7 +18,7 @@ package struct CheckerResults: Sendable {
     /// The acknowledged writes that the final reads miss; nil if that was not checked.
     package var lostWrites: [OperationID]?
     /// The comparison of the final reads, in a data model whose keys keep every write.
-    package var finalElements: FinalElements?
+    package var finalElements: (any LostElements)?
     /// The violations that count even if `order` does not, because stale reads do not explain them.
     package var violationsDespiteStaleReads: [Violation] = []
     /// The open questions that no single checker gives.
@@ -27,7 +27,7 @@ package struct CheckerResults: Sendable {
     package init(sweep: SweepReport = SweepReport(verdict: .valid)) { self.sweep = sweep }
 
     /// The results for a history without revisions.
-    package init(order: Verdict, finalElements: FinalElements? = nil, of history: History) {
+    package init(order: Verdict, finalElements: (any LostElements)? = nil, of history: History) {
         self.init(sweep: SweepReport(verdict: order))
         self.order = order
         self.finalElements = finalElements

@@ -5,15 +5,15 @@ struct Wording: Sendable {
     let history: History
     /// The keys whose steps are shown of a long transaction; empty for all.
     var shownKeys: [Symbol] = []
-    /// False for a history that records no times.
-    var showsTimes = true
+
+    private var showsTimes: Bool { self.history.imported?.hasRealTime ?? true }
 
     private static let textMax = 40
     private static let stepsMax = 3
 
     /// An operation by its number, for sentences with a witness that says more.
     func name(_ id: OperationID) -> String {
-        if self.history.timesAreIndexes { return "operation \(self.history.operations[id].call)" }
+        if self.history.imported != nil { return "operation \(self.history.operations[id].call)" }
         let lease = self.history.leaseEnded(by: self.history.operations[id])
         return lease.map { "the end of lease \($0)" } ?? "operation \(id)"
     }
@@ -150,7 +150,7 @@ struct Wording: Sendable {
     }
 
     func moment(_ time: Int64) -> String {
-        self.history.timesAreIndexes ? "index \(time)" : self.history.clock.preciseMoment(time)
+        self.history.imported.map { "\($0.positionNoun) \(time)" } ?? self.history.clock.preciseMoment(time)
     }
 
     private func step(_ step: Step) -> String {

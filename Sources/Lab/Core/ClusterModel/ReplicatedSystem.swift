@@ -12,6 +12,10 @@ package struct ReplicatedSystem: Codable, Hashable, Sendable {
         package var maintenance: Maintenance?
         /// The source of the roles if it is not a command.
         package var roleSource: RoleSource?
+        /// Whether a role comes with the member's term; nil for false.
+        package var reportsTerms: Bool?
+        /// Nil if it is unknown.
+        package var quorum: Quorum?
         package var initialization: Initialization?
         /// The zones of its members, in turn; nil for those of the cluster.
         package var zones: [String]?
@@ -20,6 +24,11 @@ package struct ReplicatedSystem: Codable, Hashable, Sendable {
 
         package var hasRoles: Bool { !self.role.isEmpty || self.roleSource != nil }
         package var names: [String] { (1...self.count).map { "\(self.service.name)\($0)" } }
+    }
+
+    /// The members that a service needs in order to serve.
+    package enum Quorum: String, Codable, Sendable {
+        case majority
     }
 
     package enum RoleSource: String, Codable, Sendable {
@@ -53,6 +62,8 @@ package struct ReplicatedSystem: Codable, Hashable, Sendable {
 
     package var mainMembers: [String] { self.groups.first?.names ?? [] }
     package var hasRoles: Bool { self.groups.first?.hasRoles ?? false }
+    package var hasTerms: Bool { self.groups.first?.reportsTerms ?? false }
+    package var hasMajorityQuorum: Bool { self.groups.first?.quorum == .majority }
 }
 
 extension ResolvedCluster {
@@ -73,7 +84,7 @@ extension ResolvedCluster {
     package var needsHostNames: Bool { self.members.contains { $0.service != nil } }
 
     /// Whether it is known to serve with a majority of its voters, and only then.
-    package var hasQuorums: Bool { self.hasEtcdAPI && !self.lacks.contains(.leader) }
+    package var hasQuorums: Bool { self.system?.hasMajorityQuorum ?? !self.lacks.contains(.leader) }
 
     /// The members that run etcd or another store with its API.
     package var storeMembers: [ResolvedMember] { self.members.filter { $0.service == nil } }

@@ -74,7 +74,7 @@ extension History {
     /// Whether the store has told a user that it may not: as much of an answer as any other.
     public func isDenied(_ operation: Operation) -> Bool {
         operation.user != 0 && operation.outcome == .fail
-            && self.labels[Int(operation.error)].hasSuffix("permission denied")
+            && self.errorKind(of: operation) == .permissionDenied
     }
 
     /// The change that an operation is; nil for other operations.

@@ -9,7 +9,7 @@ enum FieldName: UInt8, CaseIterable {
     case ttl, granted, keys, leases, grant, revoke, keepAlive, timeToLive, list
     case user, access, role, use
     case txn, nested, lock, name
-    case steps, values
+    case steps, values, verb, expected
 
     var text: String { "\(self)" }
 }

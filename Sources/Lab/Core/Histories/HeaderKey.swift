@@ -1,7 +1,7 @@
 /// The fields of a history's header; `docs/reference/history-format.md` describes them.
 package enum HeaderKey: String {
     case run, experiment, title, description, seed, startedAt, command, lab, epoch, expected
-    case cluster, store, system, lacks, security, links, zones, conditions, data, privateData
+    case cluster, store, system, subject, lacks, security, links, zones, conditions, data, privateData
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
     case program, dependencies, kubernetes, apiservers, components, controllerLease
     case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,
@@ -43,11 +43,10 @@ extension History {
 
     package func storeLacks(_ feature: String) -> Bool { self.words(of: .lacks).contains(feature) }
 
-    /// Whether the requests went to etcd's API, as opposed to a client program.
-    package var hasEtcdAPI: Bool { self[.system] == nil }
-
-    /// Whether the members report their terms; otherwise the lab numbers the leaders that it observes.
-    package var hasTerms: Bool { self[.system] == nil }
+    /// Whether the lab sent requests, polled the members and changed the cluster through etcd's API.
+    ///
+    /// Otherwise the user's programs did that.
+    package var hasEtcdAPI: Bool { self[.system] == nil && self.imported == nil }
 
     /// Whether the `version` of a key in a response means nothing.
     package var lacksVersions: Bool { self.storeLacks("version") }

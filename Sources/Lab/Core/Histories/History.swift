@@ -45,7 +45,9 @@ public struct History: Sendable {
     /// Short texts that operations refer to by position: operation names, users and errors.
     ///
     /// The first is the empty text.
-    public var labels: [String] = [""]
+    public private(set) var labels: [String] = [""]
+    /// The meaning of each label as an error.
+    package private(set) var errorKinds: [ErrorKind] = [.noError]
     /// The keys and values.
     public var symbols = SymbolTable()
     /// The operations, in order of invocation.
@@ -81,8 +83,8 @@ public struct History: Sendable {
 
     /// Whether the file it was read from ended in a line cut short, as after a crash of the lab.
     public var isTruncated = false
-    /// Whether its times are the indexes of the records in another tool's file, which also name the operations.
-    package var timesAreIndexes = false
+    /// Nil unless it was read from another tool's file.
+    package var imported: ImportedSource?
 
     /// The most different labels; later ones share the last position.
     ///
@@ -123,9 +125,10 @@ public struct History: Sendable {
 
     /// The position of a label that is known to be new, without a search.
     mutating func addLabel(_ text: String) -> UInt16 {
-        if self.labels.count == Self.labelsMax - 1 { self.labels.append(Self.labelBeyondMax) }
         if self.labels.count == Self.labelsMax { return UInt16(Self.labelsMax - 1) }
-        self.labels.append(text)
+        let kept = self.labels.count == Self.labelsMax - 1 ? Self.labelBeyondMax : text
+        self.labels.append(kept)
+        self.errorKinds.append(ErrorKind(kept, isOfEtcdAPI: self.hasEtcdAPI))
         return UInt16(self.labels.count - 1)
     }
 

@@ -32,13 +32,20 @@ public struct HistoryReader: Sendable {
         self.version ?? 0 >= HistoryWriter.formatVersionWithValueSteps
     }
 
-    /// The header's `hasEtcdAPI`, which every invocation needs.
-    private var hasEtcdAPI = true
+    var hasSubject: Bool { self.version ?? 0 >= HistoryWriter.formatVersionWithSubject }
 
-    public init() {}
+    /// A fact of the header that every invocation needs.
+    private var hasRevisions = true
+    let verbs: [Verb]
 
-    public static func read(_ bytes: [UInt8]) throws(HistoryError) -> History {
-        var reader = HistoryReader()
+    /// A reader that refuses any step without one of these verbs.
+    public init(verbs: [Verb] = Verb.builtIn) { self.verbs = verbs }
+
+    public static func read(
+        _ bytes: [UInt8],
+        verbs: [Verb] = Verb.builtIn
+    ) throws(HistoryError) -> History {
+        var reader = HistoryReader(verbs: verbs)
         try reader.feed(bytes)
         return try reader.finish()
     }
@@ -138,6 +145,7 @@ struct HistoryLine {
     var events = 0..<0
     var nested: [Bool] = []
     var lock: LockFields?
+    var verb: Verb?
     var valueSteps: [ValueStep]?
     var values: [[Symbol]] = []
 }
@@ -190,11 +198,18 @@ extension HistoryReader {
                 number >= HistoryWriter.formatVersionWithForeignWrites
             {
                 self.history.hasForeignWrites = true
+            } else if field.name == HeaderKey.subject.rawValue {
+                // In earlier versions, this name is anybody's.
+                guard self.hasSubject else { continue }
+                guard Subject(field: field.value) != nil else {
+                    throw Malformed("has an unknown word in its subject")
+                }
+                self.history.header.append(field)
             } else {
                 self.history.header.append(Self.unprefixed(field))
             }
         }
-        self.hasEtcdAPI = self.history.hasEtcdAPI
+        self.hasRevisions = self.history.subject.hasRevisions
     }
 
     /// The line's type, found wherever it stands; the reader is back at the line's start afterwards.
@@ -241,6 +256,9 @@ extension HistoryReader {
             case .lock where reader.hasNestingAndLocks: line.lock = try reader.lock()
             case .nested where reader.hasNestingAndLocks:
                 try reader.eachElement { line.nested.append(try $0.json.bool()) }
+            case .verb where reader.hasSubject:
+                line.verb = try reader.verb(encodedAs: .etcdRequest)
+                if line.verb == nil { throw Malformed("has an unknown verb") }
             case .steps where reader.hasValueSteps: line.valueSteps = try reader.valueSteps()
             case .values where reader.hasValueSteps: line.values = try reader.returnedValues()
             case .some(let name): try reader.watchField(name, of: &line)
@@ -259,7 +277,7 @@ extension HistoryReader {
         guard let process = Int32(exactly: line.process) else {
             throw Malformed("has process \(line.process), which does not fit in 32 bits")
         }
-        if line.valueSteps != nil || !self.hasEtcdAPI {
+        if line.valueSteps != nil || !self.hasRevisions {
             let steps = try line.valueSteps ?? [self.version7Step(line)]
             _ = self.history.invoke(
                 process: process,

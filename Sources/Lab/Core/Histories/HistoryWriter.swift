@@ -28,6 +28,8 @@ public struct HistoryWriter: Sendable {
         _modify { yield &self.json.bytes }
     }
     var json = JSONWriter(escapes: .numbered)
+    /// The version in the header that it has written.
+    private(set) var version = Self.formatVersion
 
     /// The version of a history without users, which every reader knows.
     public static let formatVersion: Int64 = 1
@@ -51,8 +53,10 @@ public struct HistoryWriter: Sendable {
     public static let formatVersionWithEndpoint: Int64 = 9
     /// The version with the pages, resource versions and bookmarks of the Kubernetes API.
     private static let formatVersionWithAPIReads: Int64 = 9
+    /// The version with the header field `subject`, and with the verb of each operation of a system.
+    static let formatVersionWithSubject: Int64 = 10
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 9
+    public static let formatVersionMax: Int64 = 10
 
     public init() {}
 
@@ -76,7 +80,11 @@ public struct HistoryWriter: Sendable {
         if expected.split(separator: " ").contains(where: { $0 == "apiReads" }) {
             needed = max(needed, Self.formatVersionWithAPIReads)
         }
-        self.number("version", max(needed, versionMin))
+        if fields.contains(where: { $0.name == HeaderKey.subject.rawValue }) {
+            needed = Self.formatVersionWithSubject
+        }
+        self.version = max(needed, versionMin)
+        self.number("version", self.version)
         if hasForeignWrites { self.field(Self.foreignWrites) }
         for field in fields { self.field(field) }
         self.endLine()
@@ -96,7 +104,7 @@ public struct HistoryWriter: Sendable {
         if operation.isSerializable { self.flag("serializable") }
         switch operation.kind {
         case .transaction: self.steps(operation, of: history)
-        case .values where history.isValueTransaction(operation):
+        case .values where history.encoding(of: operation) == .steps:
             self.valueSteps(operation, of: history)
         case .values: self.version7Request(operation, of: history)
         case .compaction: self.number("compact", operation.argument)
@@ -236,9 +244,15 @@ extension HistoryWriter {
         self.close()
     }
 
+    mutating func mismatch(_ operation: Operation) {
+        guard !operation.succeeded else { return }
+        self.name("succeeded")
+        self.json.bool(false)
+    }
+
     private mutating func answer(_ operation: Operation, of history: History) {
         guard operation.kind != .access else { return }
-        if history.isValueTransaction(operation) {
+        if history.encoding(of: operation) == .steps {
             if operation.term != 0 { self.number("term", operation.term) }
             return self.returnedValues(operation, of: history)
         }
@@ -254,10 +268,7 @@ extension HistoryWriter {
         if let outcomes = history.nestedCall(of: operation)?.outcomes, !outcomes.isEmpty {
             self.list("nested", outcomes) { writer, outcome in writer.json.bool(outcome) }
         }
-        if !operation.succeeded {
-            self.name("succeeded")
-            self.json.bool(false)
-        }
+        self.mismatch(operation)
         if operation.kind == .values { return self.version7Results(operation, of: history) }
         self.list("results", history.results[operation.results]) { writer, result in
             writer.open()

@@ -70,3 +70,20 @@ package struct Expectations: Sendable, Hashable {
         return expectations
     }
 }
+
+extension Expectations {
+    /// The defaults of Jepsen's own checkers for the model of another tool's history.
+    package init(forImported history: History) {
+        self.init()
+        self.agreement = false
+        self.allowDuplicates = false
+        let model = history.model
+        // A collection that only grows can be checked although its reads may be stale.
+        self.linearizable = !model.countsLostWrites
+        guard model.hasTransactions else { return }
+        let hasRealTime = history.imported?.hasRealTime ?? true
+        self.isolation = hasRealTime ? .strict : .serializable
+        // Without final reads, a missing append may be a stale read.
+        self.lostAcks = nil
+    }
+}

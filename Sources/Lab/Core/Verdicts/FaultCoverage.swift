@@ -50,11 +50,12 @@ package struct FaultCoverage: Sendable {
     }
 
     private static func applies(_ kind: FaultKind, to history: History) -> Bool {
-        let rules = history.subjectRules
+        let missing: Set<Capability> =
+            history.hasEtcdAPI ? [.service] : [.etcdAPI, .builtInStore, .ownCertificates]
         let anyService = PlannedService(name: "", operations: [])
-        let sample = rules.operatesByCommands ? anyService.sample(of: kind) : kind.sample
+        let sample = history.hasEtcdAPI ? kind.sample : anyService.sample(of: kind)
         let needs = sample?.requirements(hasEtcdAPI: history.hasEtcdAPI) ?? []
-        return rules.missingCapabilities.isDisjoint(with: needs)
+        return missing.isDisjoint(with: needs)
     }
 
     /// The role at the fault's request; nil for a client, and for a member that the fault adds.

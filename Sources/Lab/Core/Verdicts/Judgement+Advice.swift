@@ -79,7 +79,7 @@ extension Judgement {
     }
 
     private var forcedDeletion: [String] {
-        guard self.course.history.subjectRules.operatesByCommands, let time = self.wrongDataTime
+        guard !self.course.history.hasEtcdAPI, let time = self.wrongDataTime
         else { return [] }
         let forced = self.course.faults.filter {
             $0.fault.isForced && $0.fault.has(.discardsData) && $0.requestedStart <= time
@@ -133,17 +133,16 @@ extension Judgement {
         let corrupt =
             "Cause: the store raised the alarm CORRUPT. Find the member with ternctl endpoint"
             + " hashkv --cluster, and replace it."
-        return self.spaceAlarm + (self.hasError("corrupt cluster") ? [corrupt] : [])
+        return self.spaceAlarm + (self.hasError(.corruptCluster) ? [corrupt] : [])
     }
 
     /// The first request that the store refused for lack of space, unless a fault kept the quota full.
     var firstSpaceRefusal: Int64? {
         let history = self.course.history
-        let isFull = history.labels.map { $0.contains("database space exceeded") }
-        guard isFull.contains(true) else { return nil }
+        guard self.hasError(.noSpace) else { return nil }
         let fills = self.course.faults.filter { $0.fault.has(.fillsQuota) }
         return history.operations.first { operation in
-            isFull[Int(operation.error)]
+            history.errorKind(of: operation) == .noSpace
                 && !fills.contains {
                     $0.requestedStart <= operation.ret
                         && ($0.isStuck || operation.call <= $0.effectiveEnd ?? .max)
@@ -155,7 +154,7 @@ extension Judgement {
         let faults = self.course.faults
         let fills = faults.filter { $0.fault.has(.fillsQuota) }
         let refusal = self.firstSpaceRefusal
-        guard refusal != nil || fills.isEmpty && self.hasError("database space exceeded") else {
+        guard refusal != nil || fills.isEmpty && self.hasError(.noSpace) else {
             return []
         }
         let isReplayed = faults.contains {
@@ -176,7 +175,7 @@ extension Judgement {
         var causes: [String] = []
         let witnesses =
             symptoms.filter { $0.kind == .expiredCertificate }.map(\.member)
-            + (self.hasError("certificate has expired") ? ["the clients"] : [])
+            + (self.hasError(.expiredCertificate) ? ["the clients"] : [])
         // With expire-cert the lab issues all certificates, so only a wrong clock can expire another.
         let faults = self.course.faults.map(\.fault)
         let isPlanned =
@@ -225,7 +224,7 @@ extension Judgement {
         ]
     }
 
-    private func hasError(_ text: String) -> Bool {
-        self.course.history.labels.contains { $0.contains(text) }
+    private func hasError(_ kind: ErrorKind) -> Bool {
+        self.course.history.errorKinds.contains(kind)
     }
 }

@@ -16,6 +16,7 @@ package final class Judgement: Sendable {
     }
 
     package let course: RunCourse
+    package let model: any DataModel
     package let checks: CheckerResults
     /// The cost of each restore, in order of time.
     package let restores: [RestoreOutcome]
@@ -27,6 +28,12 @@ package final class Judgement: Sendable {
     package let caveats: ExpectationResult.Caveats
     /// The remarks on crashes, pauses, faults and data; nil for a judgement that was made up of its parts.
     private let reviews: [String]?
+    private let importedSummary: ImportedSummary?
+
+    /// The text and the JSON of the verdict on another tool's history; nil for a run.
+    package var imported: ImportedVerdict? {
+        self.importedSummary.map { ImportedVerdict(self.outcome, $0, of: self.course.history) }
+    }
 
     /// Sentences that follow the verdict: crashes, likely causes and next steps.
     package var remarks: [String] {
@@ -48,16 +55,19 @@ package final class Judgement: Sendable {
     /// - Parameters:
     ///   - history: What was recorded.
     ///   - expectations: What it is held to.
+    ///   - model: Its data model; nil for the built-in one of its operations.
     ///   - known: What is known about the run and does not follow from its history.
     ///   - effort: How hard the checkers try.
     package init(
         of history: History,
         held expectations: Expectations,
+        model: (any DataModel)? = nil,
         known: CheckOutcome = CheckOutcome(),
         effort: Effort = .full
     ) {
         let course = RunCourse(of: history)
-        var data = history.model.check(course, held: expectations, effort: effort)
+        let model = model ?? history.model
+        var data = model.check(course, held: expectations, effort: effort)
         data.results.sweep.verdict = data.results.sweep.verdict.explained(
             in: course,
             held: expectations
@@ -65,7 +75,7 @@ package final class Judgement: Sendable {
         data.results.order = data.results.order.explained(in: course, held: expectations)
         let checks = data.results
         let (crashes, pauses) = (CrashReview(of: course), PauseReview(of: course))
-        let results = expectations.results(of: data, course: course)
+        let results = expectations.results(of: data, model: model, course: course)
         var outcome = known
         if let delay = course.longDelay { outcome.append(delay) }
         outcome.violations +=
@@ -101,6 +111,8 @@ package final class Judgement: Sendable {
         self.checks = checks
         self.restores = data.restores
         self.status = Self.status(of: outcome, results, faults: course.faults)
+        self.model = model
+        self.importedSummary = data.importedSummary
         self.orderCheck = data.name
         self.caveats = ExpectationResult.Caveats(of: course, held: expectations)
         let doubts = outcome.undecided.map(\.sentence)
@@ -123,6 +135,8 @@ package final class Judgement: Sendable {
         self.checks = checks
         self.restores = restores
         self.status = Self.status(of: outcome, results, faults: course.faults)
+        self.model = course.history.model
+        self.importedSummary = nil
         self.orderCheck = .linearizable
         self.caveats = ExpectationResult.Caveats()
         self.reviews = nil

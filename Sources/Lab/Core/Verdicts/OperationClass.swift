@@ -23,12 +23,9 @@ extension History {
         return operation.isSerializable ? .serializableRead : .read
     }
 
-    /// The start of the error of a request that the lab itself refused.
-    package static let notSent = "not sent: "
-
     /// Whether the request never left, and so says nothing about the store.
     func wasWithheld(_ operation: Operation) -> Bool {
-        operation.outcome == .fail && self.labels[Int(operation.error)].hasPrefix(Self.notSent)
+        operation.outcome == .fail && self.errorKind(of: operation) == .notSent
     }
 
     /// Whether an operation was acknowledged and changed data.

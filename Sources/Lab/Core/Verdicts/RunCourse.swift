@@ -56,7 +56,7 @@ package struct RunCourse: Sendable {
         let majority = MajorityTime(states, timeline, faults: faults, until: duration)
         let requests = LoadRequests(of: history, timeline, until: duration)
         let leaderships: any LeaderEvidence =
-            if history.hasTerms {
+            if history.hasEtcdAPI {
                 Leaderships(of: history, timeline, states, faults: faults, until: duration)
             } else {
                 RoleClaims(

@@ -46,7 +46,7 @@ extension ClusterStatus {
         guard member.process.state == .running, let answer = member.observation, answer.isReachable
         else { return true }
         guard !member.isLeader else { return false }
-        guard self.hasTerms else { return member.isSecondClaimant }
+        guard self.hasRaftStatus else { return member.isSecondClaimant }
         let isForeign = member.isForeign ?? false
         return isForeign || answer.claimsToLead || answer.leaderID == 0
     }
@@ -68,7 +68,7 @@ extension ClusterStatus {
 
     private var leaderTile: BoardTile {
         var facts: [String] = []
-        if self.hasTerms { facts.append("term \(self.term)") }
+        if let term = self.reportedTerm { facts.append("term \(term)") }
         if self.hasRevisions { facts.append("revision \(self.revision)") }
         for member in self.members where member.isSecondClaimant {
             facts.append("\(member.process.member) also claims to lead")
@@ -97,7 +97,7 @@ extension ClusterStatus {
     }
 
     private func expectedWrites(in cluster: Reachability) -> BoardTile {
-        guard self.hasQuorums else {
+        guard self.hasRaftStatus else {
             return BoardTile(nil, "Writes unknown", "only a workload can tell")
         }
         let detail = "inferred, not measured"

@@ -68,7 +68,7 @@ package enum ClusterText {
             let hasLostHost = status.processes.contains { $0.hostProblem != nil }
             return hasLostHost ? "leader unknown" : "no leader"
         }
-        return "\(status.leader) leads" + (status.hasTerms ? " in term \(status.term)" : "")
+        return "\(status.leader) leads" + (status.reportedTerm.map { " in term \($0)" } ?? "")
     }
 
     /// What `tern down` prints.

@@ -41,7 +41,7 @@ final class LeaderWatch: Sendable {
         }
         if status.lacksQuorum { return "The cluster has no quorum." }
         guard status.hasSoundLeader else { return "No new leader is elected yet." }
-        let term = status.hasTerms ? " in term \(status.term)" : ""
+        let term = status.reportedTerm.map { " in term \($0)" } ?? ""
         guard status.leader != self.before.leader || status.term != self.before.term else {
             return "\(status.leader) still leads\(term)."
         }

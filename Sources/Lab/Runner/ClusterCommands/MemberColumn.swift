@@ -53,7 +53,8 @@ package enum MemberColumn: String {
         switch self {
         case .member, .state, .pid, .restarts, .dataDirectory: true
         case .role: status.reportsLeader || StatusLayout(of: status).columns.contains(self)
-        case .term, .lag: status.hasTerms
+        case .term: status.hasTerms
+        case .lag: status.hasRaftStatus
         case .revision: status.hasRevisions
         case .store, .clientURL, .listenURL, .peerURL, .databaseSize, .service, .address:
             StatusLayout(of: status).columns.contains(self)
@@ -74,7 +75,7 @@ package enum MemberColumn: String {
             case .role: status.role(of: member)
             case .store, .service:
                 StoreName.text(status.store(of: member).recordedName, short: true)
-            case .term: answer?.term.description
+            case .term: status.hasRaftStatus ? answer?.term.description : answer?.systemTerm?.description
             case .revision: answer?.revision.description
             case .lag: member.lag?.description
             case .pid: process.pid?.description

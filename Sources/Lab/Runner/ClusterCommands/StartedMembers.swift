@@ -50,8 +50,12 @@ package struct StartedMembers: Sendable {
     ) async throws -> [String] {
         let status = try await self.client.status()
         let (cluster, names) = (status.reachability, names.filter { status[$0] != nil })
-        // Who has ended again is waited for, too: the wait says at once how it ended.
-        let able = names.filter { cluster.down.contains($0) || cluster.canServe($0) }
+        let able = names.filter { name in
+            // Who has ended again is waited for, too: the wait says at once how it ended.
+            if cluster.down.contains(name) { return true }
+            let isOfOtherService = status.systemVoters.map { !$0.contains(name) } ?? false
+            return isOfOtherService ? !cluster.frozen.contains(name) : cluster.canServe(name)
+        }
         try await ClusterReadiness(client: self.client)
             .wait(for: able, within: limit, advice: advice)
         let running = cluster.awake.count

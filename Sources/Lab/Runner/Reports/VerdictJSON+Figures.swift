@@ -110,7 +110,7 @@ extension VerdictJSON {
             ("ended", .boolean(election.newLeader != nil)),
             ("oldLeader", .string(election.oldLeader)),
             ("newLeader", election.newLeader.map { .string($0) } ?? .null),
-            ("term", .optional(election.term)),
+            ("term", .optional(election.term.flatMap(course.timeline.terms.termOrNumber))),
             ("writeOutage", Self.gap(course.writes.longestOutage(during: election.time))),
             ("readOutage", Self.gap(course.reads.longestOutage(during: election.time))),
         ]

@@ -182,7 +182,7 @@ enum VerdictJSON {
             ("readOutage", Self.gap(isCutShort ? nil : outage.readOutage)),
             ("recovery", .optional(outage.recovery)),
             ("catchUp", .optional(outage.catchUp)),
-            ("termsBurnt", .integer(outage.termsBurnt)),
+            ("termsBurnt", .optional(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
             ("failedRequests", Self.failures(outage.failedRequests)),
             ("failedRequestsAfter5s", outage.lateFailedRequests.map(Self.failures) ?? .null),
@@ -272,7 +272,7 @@ enum VerdictJSON {
             [
                 ("leaderHit", .boolean(outage.hasHitLeader)), ("changed", .boolean(true)),
                 ("leader", .string(member)),
-                ("term", .integer(term)),
+                ("term", .optional(course.timeline.terms.termOrNumber(term))),
                 ("timeToNewLeader", outage.isElectionCutShort ? .null : .integer(after)),
                 ("lostAt", .optional(outage.vacancy?.time.lowerBound)),
                 ("timeToFirstWrite", .optional(course.timeToFirst(.write, after: outage))),

@@ -360,7 +360,10 @@ extension World {
     var expectations: Expectations {
         var expectations = Expectations.unspoken
         expectations.clockDriftMax = self.clockDriftMax
-        expectations.users = self.options.workload.kind == .users
+        expectations.cover(self.options.workload)
+        // A scripted run has watches and leases that its options do not name.
+        expectations.watch = true
+        expectations.lease = true
         expectations.operationsMin = 0
         return expectations
     }

@@ -26,7 +26,7 @@ import Testing
         let files = try Self.expected("jepsen")
         #expect(files.count > 10)
         for (file, isLinearizable) in files {
-            let history = try ValueHistory.jepsen([UInt8](Data(contentsOf: file)))
+            let history = ValueHistory(of: try JepsenReader.read([UInt8](Data(contentsOf: file))))
             #expect(history.operations.count > 20, "\(file.lastPathComponent)")
             let verdict = LinearizabilitySearch().check(history)
             #expect((verdict == .linearizable) == isLinearizable, "\(file.lastPathComponent)")
@@ -35,7 +35,7 @@ import Testing
 
     @Test func `of Porcupine's key-value tests get Porcupine's verdict`() throws {
         for (file, isLinearizable) in try Self.expected("kv") {
-            let history = try ValueHistory.porcupineKeyValue([UInt8](Data(contentsOf: file)))
+            let history = ValueHistory(of: try PorcupineReader.read([UInt8](Data(contentsOf: file))))
             let verdict = LinearizabilitySearch().check(history)
             #expect((verdict == .linearizable) == isLinearizable, "\(file.lastPathComponent)")
         }
@@ -43,7 +43,7 @@ import Testing
 
     private func jepsen(_ lines: [String]) throws -> ValueHistory {
         let log = lines.map { "INFO  jepsen.util - " + $0 + "\n" }.joined()
-        return try ValueHistory.jepsen(Array(log.utf8))
+        return ValueHistory(of: try JepsenReader.read(Array(log.utf8)))
     }
 
     @Test func `of Jepsen may hold failures, unknown outcomes and other lines`() throws {
@@ -65,8 +65,8 @@ import Testing
         ]
         let text = lines.map { "INFO jepsen.util - \($0)\r\n".replacing(" ", with: blanks) }
             .joined()
-        let history = try ValueHistory.jepsen(Array(text.utf8))
-        #expect(history.operations.map(\.source) == [1, 2])
+        let history = ValueHistory(of: try JepsenReader.read(Array(text.utf8)))
+        #expect(history.operations.map(\.call) == [1, 2])
         let compare = ValueAction.compareAndSet(
             expected: history.symbols.symbol(of: Array("1".utf8)) ?? Symbol(index: 0),
             new: history.symbols.symbol(of: Array("2".utf8)) ?? Symbol(index: 0),
@@ -89,10 +89,10 @@ import Testing
     @Test func `of Porcupine are refused at the line that makes no sense`() {
         let text = "{:process 0, :type :ok, :f :get, :key \"a\", :value \"\"}\n"
         #expect(throws: ImportError(line: 1, problem: "process 0 has no open call")) {
-            try ValueHistory.porcupineKeyValue(Array(text.utf8))
+            try PorcupineReader.read(Array(text.utf8))
         }
         #expect(throws: ImportError(line: 1, problem: "not an EDN map")) {
-            try ValueHistory.porcupineKeyValue(Array("hello\n".utf8))
+            try PorcupineReader.read(Array("hello\n".utf8))
         }
     }
 }

@@ -107,14 +107,14 @@ import Testing
         }
     }
 
-    @Test func `an append that no read returned is missing, and not reordered or stale`() {
+    @Test func `an append that no read returned is missing, and not reordered or stale`() throws {
         let later = Self.sequential([.append(1, to: 0)], [.append(2, to: 0)], [.read(0, as: [2])])
         let own = Self.sequential([.append(1, to: 0)], [.append(2, to: 0), .read(0, as: [2])])
         for history in [History(later), History(own)] {
             let violations = IsolationCheck(of: history).violations(of: .strict)
             #expect(violations.map { $0.sentence.hasPrefix("Missing append") } == [true])
             #expect(
-                ImportedVerdict(transactions: history, level: .serializable).text.contains(
+                try history.importedVerdict(level: .serializable).text.contains(
                     "All later reads miss 1 of"
                 )
             )
@@ -122,7 +122,7 @@ import Testing
         let stale = History(
             Self.sequential([.append(1, to: 0)], [.read(0, as: [])], [.read(0, as: [1])])
         )
-        let text = ImportedVerdict(transactions: stale, level: .strict).text
+        let text = try stale.importedVerdict(level: .strict).text
         #expect(text.contains("Stale read") && !text.contains("All later reads"))
     }
 
@@ -150,13 +150,13 @@ import Testing
         one: Int,
         other: Int,
         exitCode: Int
-    ) {
+    ) throws {
         let transactions = Self.concurrent(
             [.read(0, as: []), .append(1, to: 1), .append(1, to: one)],
             [.read(1, as: []), .append(1, to: 0), .append(2, to: other)],
             [.append(3, to: one)]
         )
-        let verdict = ImportedVerdict(transactions: History(transactions), level: .snapshot)
+        let verdict = try History(transactions).importedVerdict(level: .snapshot)
         #expect(Int(verdict.outcome.verdict.exitCode) == exitCode)
         #expect(verdict.json.contains("strongest_level") == (exitCode == 0))
     }

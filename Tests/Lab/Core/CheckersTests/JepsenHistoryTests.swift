@@ -3,21 +3,14 @@ import Foundation
 import Histories
 import TestSupport
 import Testing
+import Verdicts
 
 @Suite struct JepsenHistoryTests {
     /// The names of the violations, or `unknown`.
     private func findings(_ text: String, isLinearizable: Bool = false) throws -> [String] {
-        let outcome: CheckOutcome
-        switch try JepsenHistory(Array(text.utf8)) {
-        case .registers(let history):
-            try #require(!history.operations.isEmpty)
-            return LinearizabilitySearch().check(history) == .linearizable ? [] : ["no-legal-order"]
-        case .unanswered(let count): outcome = ImportedVerdict(unanswered: count).outcome
-        case .sets(let history):
-            outcome = ImportedVerdict(sets: history, isLinearizable: isLinearizable).outcome
-        case .transactions(let history):
-            outcome = ImportedVerdict(transactions: history, level: .strict).outcome
-        }
+        let history = try JepsenReader.read(Array(text.utf8))
+        try #require(!history.operations.isEmpty)
+        let outcome = try history.importedVerdict(isLinearizable: isLinearizable).outcome
         return outcome.violations.map(\.name) + outcome.undecided.map { _ in "unknown" }
     }
 
@@ -44,15 +37,26 @@ import Testing
     ) throws {
         let steps = ["[:r 2 []] [:append 1 5]"] + reads.map { "[:r \($0)]" }
         let text = steps.map { Self.call("txn", "[\($0)]") }.joined()
-        guard case .transactions(let history) = try JepsenHistory(Array(text.utf8)) else {
-            Issue.record("no transactions")
-            return
-        }
-        let json = ImportedVerdict(transactions: history, level: .serializable).json
+        var history = try JepsenReader.read(Array(text.utf8))
+        let json = try history.importedVerdict(level: .serializable).json
         #expect(json.contains("\"missing_appends\":\(count)"))
-        let timeless =
-            ImportedVerdict(transactions: history, level: .serializable, hasRealTime: false).json
+        history.imported?.hasRealTime = false
+        let timeless = try history.importedVerdict().json
         #expect(!timeless.contains("\"strict\"") && !timeless.contains("missing_appends"))
+    }
+
+    @Test(arguments: [("nil", [String]()), ("1", ["no-legal-order"])])
+    func `a write of nil empties a register`(result: String, expected: [String]) throws {
+        let writes = Self.call("write", "1") + Self.call("write", "nil")
+        #expect(try self.findings(writes + Self.call("read", "nil", result)) == expected)
+    }
+
+    @Test func `a search that reaches its limit is unknown, and names its key`() throws {
+        let text = String(repeating: Self.call("write", "1") + Self.call("cas", "[1 2]"), count: 20)
+        let history = try JepsenReader.read(Array(text.utf8))
+        let check = RegisterCheck(of: history, search: LinearizabilitySearch(statesMax: 1))
+        let json = ImportedVerdict(CheckOutcome(), ImportedSummary(check), of: history).json
+        #expect(check.verdict.exitCode == 2 && json.contains("It stopped at key register"))
     }
 
     @Test func `a counter is refused`() {
@@ -140,14 +144,9 @@ import Testing
         first: String
     ) throws {
         func exitCode(_ text: String, initial: String? = nil) throws -> Int32? {
-            guard case .registers(var history) = try JepsenHistory(Array(text.utf8)) else {
-                return nil
-            }
+            var history = try JepsenReader.read(Array(text.utf8))
             if let initial { history.start(from: initial) }
-            return SearchVerdictText(
-                history: history,
-                verdict: LinearizabilitySearch().check(history)
-            ).exitCode
+            return try history.importedVerdict().outcome.verdict.exitCode
         }
         #expect(try exitCode(first) == 2)
         #expect(try exitCode(first, initial: "0") == 0)
@@ -160,7 +159,7 @@ import Testing
         ("{:type", false), (#"{"type":"header"}"#, false),
     ])
     func `an unsupported history is told from another format`(text: String, isJepsen: Bool) throws {
-        let error = try #require(throws: ImportError.self) { try JepsenHistory(Array(text.utf8)) }
+        let error = try #require(throws: ImportError.self) { try JepsenReader.read(Array(text.utf8)) }
         #expect(error.isAboutContent == isJepsen)
     }
 
@@ -183,7 +182,7 @@ import Testing
         (String(repeating: "{", count: 200), "line 1: values are nested"),
     ])
     func `anything else is refused with its line`(text: String, start: String) throws {
-        let error = try #require(throws: ImportError.self) { try JepsenHistory(Array(text.utf8)) }
+        let error = try #require(throws: ImportError.self) { try JepsenReader.read(Array(text.utf8)) }
         #expect(error.description.hasPrefix(start))
     }
 }
@@ -199,13 +198,10 @@ extension `Imported histories` {
             let bytes = try Self.unpacked(
                 file.deletingLastPathComponent().appending(path: fields[0])
             )
-            guard case .transactions(let history) = try JepsenHistory(bytes) else {
-                Issue.record("\(fields[0]) has no transactions")
-                continue
-            }
+            let history = try JepsenReader.read(bytes)
             let check = IsolationCheck(of: history)
-            let verdicts = IsolationLevel.allCases.map {
-                check.violations(of: $0).isEmpty ? "holds" : "violated"
+            let verdicts = try IsolationLevel.allCases.map {
+                try history.importedVerdict(level: $0).outcome.status.rawValue
             }
             #expect(verdicts == Array(fields[1...4]) && check.isStrongestLevelKnown, "\(fields[0])")
         }

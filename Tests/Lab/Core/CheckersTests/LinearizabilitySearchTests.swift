@@ -133,23 +133,6 @@ import Testing
         }
     }
 
-    @Test func `begins with one short plain sentence, whatever the verdict`() {
-        var history = ValueHistory()
-        self.hopeless(8, "a key 7", in: &history)
-        for (statesMax, kind) in [(100_000, "invalid (no-legal-order): "), (100, "unknown: ")] {
-            let verdict = LinearizabilitySearch(statesMax: statesMax).check(history)
-            let text = SearchVerdictText(history: history, verdict: verdict).text
-            let lines = text.split(separator: "\n")
-            #expect(lines[0].hasPrefix(kind))
-            let sentence = lines[0].dropFirst(kind.count)
-            #expect(sentence.split(separator: " ").count <= 25)
-            #expect(sentence.count { $0 == "." } == 1 && sentence.last == ".")
-            let isExact = sentence.contains(where: \.isNumber)
-            #expect(!isExact, "\(sentence)")
-            #expect(lines[1].contains("a key 7"))
-        }
-    }
-
     @Test func `gives up at its bound rather than guess`() {
         let history = self.history(
             (0..<20).map { number in (0, 1, { .write($0.intern("\(number % 2)")) }) }

@@ -6,7 +6,7 @@ import Testing
 @Suite struct RegisterCheckTests {
     /// A request on one register; the values are numbers.
     private struct Request {
-        var verb: ValueStep.Verb
+        var verb: Verb
         var value: Int
         /// The result of a read, or the expected value of a compare-and-set.
         var found: Int?
@@ -21,7 +21,7 @@ import Testing
         _ count: Int,
         overlap: Int,
         wrong: Double,
-        verbs: [ValueStep.Verb],
+        verbs: [Verb],
         seed: UInt64
     ) -> [Request] {
         var random = SeededRandom(seed: seed)
@@ -94,9 +94,9 @@ import Testing
         }
     }
 
-    @Test(arguments: [[ValueStep.Verb.read, .write], [.read, .write, .cas, .cas]])
+    @Test(arguments: [[Verb.read, .write], [.read, .write, .cas, .cas]])
     func `verdicts agree with exhaustive search, and each witness proves its violation alone`(
-        verbs: [ValueStep.Verb]
+        verbs: [Verb]
     ) {
         var violations = 0
         for seed in 0..<UInt64(1_000) {

@@ -17,7 +17,7 @@ import Testing
         _ bytes: some Sequence<UInt8>,
         pieceBytes: Int = 16,
         limits: ImportLimits = ImportLimits()
-    ) throws -> JepsenReader.Content {
+    ) throws -> History {
         let bytes = Array(bytes)
         var reader = JepsenReader(limits: limits)
         for start in stride(from: 0, to: bytes.count, by: pieceBytes) {
@@ -26,23 +26,17 @@ import Testing
         return try reader.finish()
     }
 
-    /// Each step or register operation in words.
-    private func words(_ content: JepsenReader.Content) -> [String] {
-        switch content.history {
-        case .transactions(let history), .sets(let history):
-            return history.operations.flatMap { operation in
-                let steps = history.valueSteps(of: operation)
-                return steps.indices.map { index in
-                    let values =
-                        steps[index].value.map { [$0] } ?? Array(history.values(ofStep: index))
-                    return ([steps[index].key] + values).map(history.symbols.text).joined(
-                        separator: " "
-                    )
+    /// Each step in words; of a register only the key.
+    private func words(_ history: History) -> [String] {
+        history.operations.flatMap { operation in
+            let steps = history.valueSteps(of: operation)
+            return zip(steps.indices, steps).map { index, step in
+                var symbols = [step.key]
+                if !Verb.ofRegisters.contains(step.verb) {
+                    symbols += step.value.map { [$0] } ?? Array(history.values(ofStep: index))
                 }
+                return symbols.map(history.symbols.text).joined(separator: " ")
             }
-        case .registers(let history):
-            return history.operations.map { history.symbols.text(of: $0.key) }
-        case .unanswered: return []
         }
     }
 
@@ -148,14 +142,13 @@ import Testing
     }
 
     @Test(arguments: Self.prefixes)
-    func `a write of nil restores the initial value`(prefix: String) throws {
+    func `a write of nil has no value`(prefix: String) throws {
         let records = [
             ":invoke :write nil", ":ok :write nil", ":invoke :read nil", ":ok :read nil",
         ]
-        var history = try ValueHistory.jepsen(Array(self.log(records, prefix: prefix).utf8))
-        history.start(from: "nil")
-        let initial = try #require(history.initial)
-        #expect(history.operations.map(\.action) == [.write(initial), .read(initial)])
+        let history = try self.read(self.log(records, prefix: prefix).utf8)
+        let steps = history.operations.flatMap(history.valueSteps)
+        #expect(steps.map(\.verb) == [.write, .read] && steps[0].value == nil)
     }
 
     @Test(arguments: [("4", false), ("\"4\"", true), ("\"7\"", false)])
@@ -164,17 +157,13 @@ import Testing
             ":invoke :write [7 4]", ":ok :write [7 4]", ":invoke :read [7 nil]",
             ":ok :read [7 \(result)]",
         ]
-        #expect((try self.read(self.log(records, prefix: "").utf8).warning != nil) == warns)
+        #expect((try self.read(self.log(records, prefix: "").utf8).imported?.warning != nil) == warns)
     }
 
     @Test func `transactions without invocations are all concurrent`() throws {
         let text = "{:type :ok :value [[:append :x 1]]} {:type :ok :value [[:r :x []]]}"
-        let content = try self.read(text.utf8)
-        guard case .transactions(let history) = content.history else {
-            Issue.record("no transactions")
-            return
-        }
-        #expect(!content.hasRealTime)
+        let history = try self.read(text.utf8)
+        #expect(history.imported?.hasRealTime == false)
         #expect(history.operations.map { [$0.call, $0.ret] } == [[0, 2], [1, 2]])
     }
 

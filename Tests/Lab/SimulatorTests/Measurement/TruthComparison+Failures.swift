@@ -91,7 +91,7 @@ extension TruthComparison {
         _ tally: inout Tally
     ) {
         guard found.requests > 0, let covered = found.time, covered > 0 else { return }
-        let skipsRefusals = self.course.history.subjectRules.knowsClientRetries
+        let skipsRefusals = self.course.history.subject.hasEtcdRetries
         let failed = services.failedTime(in: time, skipsRefusals: skipsRefusals)
         // The lab leaves out the time of other faults, and the last request reaches beyond the load.
         let least = max(0, failed.lowerBound - max(0, time.length - covered))

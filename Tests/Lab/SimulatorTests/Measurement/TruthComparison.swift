@@ -26,7 +26,7 @@ struct TruthComparison {
         self.result = run.result
         self.hasCanary = hasCanary
         self.window = start..<course.duration
-        let hasTerms = course.history.hasTerms
+        let hasTerms = course.history.subject.hasTerms
         self.quorum = Periods(run.truth.periods(in: 0..<Int64.max) { $0.hasQuorum || !hasTerms })
         self.leaderless = Periods(run.truth.periods(in: self.window) { $0.leader == nil })
         self.doubt = Periods(run.truth.periods(in: self.window, where: \.isLeaderInDoubt))
@@ -35,7 +35,7 @@ struct TruthComparison {
     mutating func compare(counting tally: inout Tally) {
         self.compareQuorum(&tally)
         self.compareExits(&tally)
-        if self.course.history.hasTerms {
+        if self.course.history.subject.hasTerms {
             self.compareLeaders(&tally)
             self.compareVacancies(&tally)
         } else {

@@ -139,7 +139,7 @@ struct RightsCourse {
             // "It is not there" is as good as "it is gone", and all that the second of two tries is told.
             guard
                 operation.outcome != .fail
-                    || isTaking && AccessChange.isAbsence(history.labels[Int(operation.error)])
+                    || isTaking && history.errorKind(of: operation) == .absentRight
             else { continue }
             let made = RoleFact.Change(id: id, call: operation.call, ret: operation.ret)
             func note(_ fact: inout RoleFact, isMade: Bool) {

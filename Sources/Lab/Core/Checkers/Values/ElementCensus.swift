@@ -1,7 +1,7 @@
-import Histories
+package import Histories
 
 /// The fate of each element of the sets in a history without designated final reads.
-struct ElementCensus {
+package struct ElementCensus: LostElements {
     struct Element: Hashable {
         let key: Symbol
         let value: Symbol
@@ -13,17 +13,19 @@ struct ElementCensus {
     /// Of the reads that returned an element, the first to end and the last to begin.
     private typealias Sightings = (first: OperationID, last: OperationID)
 
-    private(set) var lost: [Loss] = []
+    private(set) var losses: [Loss] = []
     /// The number of writes whose element is in the last read of its key.
     private(set) var stable = 0
     /// The number of acknowledged writes that the last read neither follows nor contains.
     private(set) var unchecked = 0
 
+    private let wording: Wording
     private var sightings: [Element: Sightings] = [:]
     private var lastReads: [Symbol: OperationID] = [:]
 
     /// The operations must be in order of their calls.
-    init(of history: History) {
+    package init(of history: History) {
+        self.wording = Wording(history: history)
         for (id, operation) in history.operations.enumerated() where operation.outcome == .ok {
             let steps = history.valueSteps(of: operation)
             for index in steps.indices where !steps[index].verb.isWrite {
@@ -70,7 +72,7 @@ struct ElementCensus {
         }
         let proofs = [id, seen?.first].compactMap(\.self)
         if let lastRead, let proof = proofs.first(where: { follows(lastRead, $0) }) {
-            self.lost.append((element, id, proof, lastRead))
+            self.losses.append((element, id, proof, lastRead))
         } else if operations[id].outcome == .ok {
             self.unchecked += 1
         }
@@ -78,28 +80,28 @@ struct ElementCensus {
 }
 
 extension ElementCensus {
-    /// The evidence of the first lost element of a set.
-    func loss(_ wording: Wording) -> Violation? {
-        self.lost.first.map {
+    package var lost: [OperationID] { self.losses.map(\.write) }
+
+    package var loss: Violation? {
+        self.losses.first.map {
             Violation(
                 name: Violation.Kind.lostWrite.rawValue,
                 sentence: "Elements that were in a set are missing from its last read.",
                 detail:
-                    "\(wording.text($0.element.value)) was in the set after \(wording.operation($0.proof)), but is missing from \(wording.operation($0.read)).",
+                    "\(self.wording.text($0.element.value)) was in the set after \(self.wording.operation($0.proof)), but is missing from \(self.wording.operation($0.read)).",
                 witness: [$0.proof, $0.read]
             )
         }
     }
 
-    /// The reason why the reads do not show that the adds to the sets have survived.
-    var doubt: Undecided? {
+    package var doubt: Undecided? {
         if self.unchecked > 0 {
             return Undecided(
                 .noFinalRead,
                 "No read succeeded after \(self.unchecked) of the acknowledged adds, so their loss cannot be detected. End the test by reading every set."
             )
         }
-        guard self.stable == 0, self.lost.isEmpty else { return nil }
+        guard self.stable == 0, self.losses.isEmpty else { return nil }
         return Undecided(.tooFewOperations, "No add to a set was acknowledged.")
     }
 }

@@ -3,7 +3,7 @@ package import Histories
 /// Compares the final reads of collections that only grow with the acknowledged writes, and with each other.
 ///
 /// A run repeats its final reads, so only the last read of a key through each member counts.
-package struct FinalElements: Sendable {
+package struct FinalElements: LostElements {
     struct Read {
         let id: OperationID
         let key: Symbol

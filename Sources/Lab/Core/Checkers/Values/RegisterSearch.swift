@@ -11,6 +11,17 @@ struct RegisterSearch {
         case contradiction(ValueLifetimes.Contradiction)
         /// No order can place this operation.
         case blocked(ValueOperation)
+
+        /// The operation without a place, and then those that contradict it; empty without a violation.
+        var evidence: [ValueOperation] {
+            switch self {
+            case .linearizable, .undecided: []
+            case .contradiction(let contradiction): contradiction.operations
+            case .blocked(let operation): [operation]
+            }
+        }
+
+        var isViolation: Bool { !self.evidence.isEmpty }
     }
 
     private typealias Attempt = (rule: UnansweredWrites.Rule, limit: Int)
@@ -27,6 +38,7 @@ struct RegisterSearch {
         self.statesMax = statesMax
     }
 
+    var key: Symbol { self.history.operations[0].key }
     var statesSeen: Int { self.search?.statesSeen ?? 0 }
 
     /// Searches without a pause.

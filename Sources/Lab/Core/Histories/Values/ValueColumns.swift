@@ -13,6 +13,14 @@ extension History {
     /// Whether any operation is a transaction of `ValueStep`s.
     package var hasValueTransactions: Bool { self.valueColumns.hasTransactions }
 
+    /// The verb of its first `ValueStep`; nil if it has none.
+    package var firstVerb: Verb? { self.valueColumns.steps.first?.verb }
+
+    /// Nil for a request to etcd's API.
+    func encoding(of operation: Operation) -> Verb.Encoding? {
+        self.valueSteps(of: operation).first?.verb.encoding
+    }
+
     package func isValueTransaction(_ operation: Operation) -> Bool {
         self.valueSteps(of: operation).first?.verb.isTransactional ?? false
     }

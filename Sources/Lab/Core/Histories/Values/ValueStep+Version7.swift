@@ -3,12 +3,15 @@
 //     read, list    "ops":[{"op":"range","key":K}]              one of "kvs" for each value
 //     write, add    "ops":[{"op":"put","key":K,"value":V}]
 //     cas           the same, with "if":[{"key":K,"target":"value","is":"=","value":EXPECTED}]
+//
+// Version 10 adds the field "verb". Before that, only the header's workload tells a set from a register.
 
 import Basics
 
 extension HistoryWriter {
     mutating func version7Request(_ operation: Operation, of history: History) {
         for step in history.valueSteps(of: operation) {
+            if self.version >= Self.formatVersionWithSubject { self.text("verb", step.verb.name) }
             if step.verb == .cas {
                 let comparison = Comparison(key: step.key, target: .value, value: step.expected)
                 self.list("if", [comparison]) { $0.comparison($1, of: history) }
@@ -54,7 +57,7 @@ extension HistoryReader {
                 "has \(line.success.steps.count) steps, but a system's operation has one"
             )
         }
-        let isSet = self.history[.workload] == "set"
+        let isSet = line.verb.map(Verb.ofSets.contains) ?? (self.history[.workload] == "set")
         switch self.history.steps[line.success.steps.lowerBound] {
         case .range(let range): return ValueStep(isSet ? .list : .read, key: range.key)
         case .put(let key, let value, _, _):

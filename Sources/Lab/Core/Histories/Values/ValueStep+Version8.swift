@@ -1,4 +1,4 @@
-// Version 8 of the history file has transactions of steps without revisions:
+// Version 8 of the history file has operations of steps without revisions:
 //
 //     invoke    "steps":[{"op":"append","key":K,"value":V},{"op":"readList","key":K}]
 //     ok        "values":[[],[V]]                                one list for each step
@@ -9,14 +9,16 @@ extension HistoryWriter {
     mutating func valueSteps(_ operation: Operation, of history: History) {
         self.list("steps", history.valueSteps(of: operation)) { writer, step in
             writer.open()
-            writer.text("op", step.verb.rawValue)
+            writer.text("op", step.verb.name)
             writer.bytes("key", step.key, of: history)
             if let value = step.value { writer.bytes("value", value, of: history) }
+            if let expected = step.expected { writer.bytes("expected", expected, of: history) }
             writer.close()
         }
     }
 
     mutating func returnedValues(_ operation: Operation, of history: History) {
+        self.mismatch(operation)
         self.list("values", history.valueSteps(of: operation).indices) { writer, step in
             writer.json.open("[")
             for value in history.values(ofStep: step) { writer.bytes(value, of: history) }
@@ -34,24 +36,29 @@ extension HistoryReader {
     }
 
     private mutating func valueStep() throws -> ValueStep {
-        var verb: ValueStep.Verb?
+        var verb: Verb?
         var key: Symbol?
         var value: Symbol?
+        var expected: Symbol?
         try self.eachField { reader, name in
             switch name {
-            case .op: verb = ValueStep.Verb(rawValue: try reader.json.string())
+            case .op: verb = try reader.verb(encodedAs: .steps)
+            case .expected where reader.hasSubject: expected = try reader.symbol()
             case .key: key = try reader.symbol()
             case .value: value = try reader.symbol()
             default: try reader.json.skip()
             }
         }
-        guard let verb, verb.isTransactional else {
-            throw Malformed("has a step with an unknown op")
-        }
+        guard let verb else { throw Malformed("has a step with an unknown op") }
         guard let key else { throw Malformed("has a step without a key") }
         guard verb.isWrite else { return ValueStep(verb, key: key) }
         guard let value else { throw Malformed("has a write without a value") }
-        return ValueStep(verb, key: key, value: value)
+        return ValueStep(verb, key: key, value: value, expected: expected)
+    }
+
+    mutating func verb(encodedAs encoding: Verb.Encoding) throws -> Verb? {
+        let name = try self.json.string()
+        return self.verbs.first { $0.name == name && $0.encoding == encoding }
     }
 
     mutating func returnedValues() throws -> [[Symbol]] {
@@ -65,14 +72,14 @@ extension HistoryReader {
     }
 
     mutating func valueAnswer(_ line: HistoryLine, to operation: Operation) throws -> ValueAnswer {
-        guard self.history.isValueTransaction(operation) else {
+        guard self.history.encoding(of: operation) == .steps else {
             return try self.version7Answer(line)
         }
         let count = self.history.valueSteps(of: operation).count
         guard line.values.count == count else {
             throw Malformed("has \(line.values.count) results for a transaction of \(count) steps")
         }
-        var answer = ValueAnswer(values: line.values)
+        var answer = ValueAnswer(matched: line.succeeded, values: line.values)
         answer.term = line.term
         return answer
     }

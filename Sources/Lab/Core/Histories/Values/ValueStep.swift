@@ -1,30 +1,8 @@
 /// One step of an operation of a data model without revisions.
 public struct ValueStep: Hashable, Sendable {
-    /// Its raw value is its name in the history and in the client protocol.
-    public enum Verb: String, Sendable {
-        case read, write, cas
-        case add, list
-        case append, readList
-
-        /// Whether it is a step of a transaction, as opposed to an operation of its own.
-        package var isTransactional: Bool {
-            switch self {
-            case .append, .readList: true
-            case .read, .write, .cas, .add, .list: false
-            }
-        }
-
-        package var isWrite: Bool {
-            switch self {
-            case .write, .cas, .add, .append: true
-            case .read, .list, .readList: false
-            }
-        }
-    }
-
     public var verb: Verb
     public var key: Symbol
-    /// The value or element of a write.
+    /// The value or element of a write; nil for a write that empties a register.
     public var value: Symbol?
     /// The value without which a compare-and-set does not write.
     public var expected: Symbol?
@@ -38,25 +16,16 @@ public struct ValueStep: Hashable, Sendable {
 
     /// The request in words, such as `add "3.1" to "s0"`.
     package func words(_ text: (Symbol) -> String) -> String {
-        let key = text(self.key)
-        let value = self.value.map(text) ?? ""
-        return switch self.verb {
-        case .read, .list, .readList: "read \(key)"
-        case .write: "write \(key) = \(value)"
-        case .cas:
-            "if value(\(key)) = \(self.expected.map(text) ?? "nothing"): write \(key) = \(value)"
-        case .add, .append: "\(self.verb.rawValue) \(value) to \(key)"
-        }
+        self.verb.requestWords(self, text)
+    }
+
+    package func valueText(_ text: (Symbol) -> String) -> String {
+        self.value.map(text) ?? "nothing"
     }
 
     /// The result of a read in words; nil for a write.
     package func words(for values: ArraySlice<Symbol>, _ text: (Symbol) -> String) -> String? {
-        switch self.verb {
-        case .read: values.first.map(text) ?? "no such key"
-        case .list: values.count == 1 ? "1 element" : "\(values.count) elements"
-        case .readList: Self.words(forList: values, text)
-        case .write, .cas, .add, .append: nil
-        }
+        self.verb.resultWords?(values, text)
     }
 
     /// A list in brackets; of a long one only the end, and the surroundings of the `marked` elements.

@@ -15,7 +15,7 @@ package struct CheckName: Sendable, Hashable, CustomStringConvertible {
         self.claim = claim
     }
 
-    init(_ key: String, _ subject: String, _ claim: String) {
+    package init(_ key: String, _ subject: String, _ claim: String) {
         self.init(key, subject) { _, _ in claim }
     }
 

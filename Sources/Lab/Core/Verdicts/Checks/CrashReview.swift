@@ -20,6 +20,8 @@ struct CrashReview {
     private(set) var outcome = CheckOutcome()
     /// The panics and fatal signals that are no violation.
     private(set) var remarks: [String] = []
+    /// The log lines that the remarks quote, by member.
+    private var quotes: [String: Set<Substring>] = [:]
 
     init(of course: RunCourse) {
         let history = course.history
@@ -118,16 +120,13 @@ struct CrashReview {
     }
 
     private mutating func name(_ crash: MemberCrash, at moment: String, excuse: String) {
-        // A member in a crash loop says the same each time.
-        if let line = crash.firstLine,
-            self.remarks.contains(where: {
-                $0.hasPrefix("\(crash.member) ") && $0.hasSuffix(line.prefix(Self.quoteMax))
-            })
-        {
-            return
-        }
         guard let verb = crash.isPanic ? "panicked" : crash.fatalSignal.map({ "died of \($0)" })
         else { return }
+        // A member in a crash loop says the same each time.
+        if let line = crash.firstLine {
+            let quote = self.quotes[crash.member, default: []].insert(line.prefix(Self.quoteMax))
+            guard quote.inserted else { return }
+        }
         let time = crash.hasExit ? " at \(moment)" : ""
         self.remarks.append(
             "\(crash.member) \(verb)\(time). This is not counted as a violation, because \(excuse)."
@@ -174,7 +173,7 @@ struct CrashReview {
         if faults.haveDamaged(crash.member, at: time) { return "the lab had damaged its files" }
         let cause = faults.first {
             Self.explains($0, crash, at: time, history)
-                || !history.subjectRules.knowsRefusals
+                || !history.hasEtcdAPI
                     && Self.mayBeRefusal(crash, at: time, in: $0, faults)
         }
         return cause.map { "\"\($0.rowTitle)\" explains it" }

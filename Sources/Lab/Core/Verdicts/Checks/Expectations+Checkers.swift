@@ -4,19 +4,19 @@ import Histories
 
 extension Expectations {
     /// One result for each expectation, in the order of the reports.
-    func results(of data: DataCheck, course: RunCourse) -> [ExpectationResult] {
+    func results(of data: DataCheck, model: any DataModel, course: RunCourse) -> [ExpectationResult] {
         let checks = data.results
         let load = LoadTally(of: course.history)
         let checksAPIReads = self.apiReads && self.linearizable
         var checkers: [(any Checker)?] = [
-            self.checksOrder ? OrderChecker(data: data, load: load) : nil,
+            self.checksOrder ? OrderChecker(data: data, model: model, load: load) : nil,
             checksAPIReads ? PagedListChecker(checks: checks) : nil,
             checksAPIReads ? ResourceVersionChecker(checks: checks) : nil,
             self.watch ? WatchChecker(report: checks.outcomes[.watch]) : nil,
             self.apiReads && self.watch ? BookmarkChecker(report: checks.outcomes[.watch]) : nil,
             self.lease ? LeaseChecker(report: checks.outcomes[.lease], load: load) : nil,
             self.users ? PermissionChecker(report: checks.outcomes[.users]) : nil,
-            self.lostAcks.map { LostWriteChecker(limit: $0, checks: checks, load: load) },
+            self.lostAcks.map { LostWriteChecker(limit: $0, checks: checks, model: model, load: load) },
             self.exitStatus.map { ExitChecker(status: $0) },
             self.exclusive ? course.program.exclusivity : nil,
             self.convergesWithin != nil || course.program.declaresKeys

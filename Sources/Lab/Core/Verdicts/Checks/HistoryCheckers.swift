@@ -4,6 +4,7 @@ import Histories
 /// The data model's check of the order of operations, such as linearizability.
 struct OrderChecker: Checker {
     let data: DataCheck
+    let model: any DataModel
     let load: LoadTally
 
     var name: CheckName { self.data.name }
@@ -16,11 +17,11 @@ struct OrderChecker: Checker {
         }
         let (history, load) = (course.history, self.load)
         let unread = load.reads.failure("read", in: history)
-        let unwritten = load.puts.failure(history.model.writeNoun, in: history)
+        let unwritten = load.puts.failure(self.model.writeNoun, in: history)
         if unread ?? unwritten == nil, let failure = load.failedAction(in: history) {
             return .undecided(failure)
         }
-        if history.model.hasTransactions {
+        if self.model.hasTransactions {
             return .met(
                 [
                     Evidence(load.commits, "committed transaction"),

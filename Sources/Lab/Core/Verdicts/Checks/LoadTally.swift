@@ -50,6 +50,8 @@ struct LoadTally {
 
     init(of history: History) {
         self.actions = Array(repeating: Requests(), count: history.labels.count)
+        // In another tool's history, `fail` is also the ordinary result of a compare-and-set or a conflict.
+        guard history.imported == nil else { return }
         let expectedErrors = ExpectedErrors(in: history)
         func hasPut(_ steps: Range<Int>) -> Bool {
             history.steps[steps].contains { if case .put = $0 { true } else { false } }

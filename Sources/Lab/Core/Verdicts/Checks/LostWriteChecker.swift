@@ -8,13 +8,14 @@ struct LostWriteChecker: Checker {
     let name = CheckName.lostAcks
     let limit: Int
     let checks: CheckerResults
+    let model: any DataModel
     let load: LoadTally
 
     var expected: ExpectationResult.Limit { .count(self.limit) }
 
     func check(_ course: RunCourse) -> ExpectationResult {
         let history = course.history
-        guard history.model.countsLostWrites else {
+        guard self.model.countsLostWrites else {
             return .notApplicable("a register shows them only as stale reads")
         }
         guard let lost = self.checks.lostWrites else {
@@ -42,7 +43,7 @@ struct LostWriteChecker: Checker {
             return .undecided(doubt.sentence, observed: .unknown)
         }
         let writes = self.load.puts
-        let noun = history.model.writeNoun
+        let noun = self.model.writeNoun
         guard writes.sent > 0 else { return .notApplicable("no \(noun)") }
         return .met(
             [

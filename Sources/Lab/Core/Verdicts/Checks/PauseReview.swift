@@ -11,7 +11,8 @@ struct PauseReview {
     init(of course: RunCourse) {
         let history = course.history
         // If the serving member is unknown, the pause's last probe checks its threads instead.
-        guard history.subjectRules.knowsServingMember else { return }
+        // A client program may follow the leader, so another member may have answered.
+        guard history.hasEtcdAPI else { return }
         // Elsewhere, a member may be resumed on purpose.
         guard course.timeline.start(of: .setup) != nil else {
             return

@@ -19,7 +19,7 @@ struct SelfFencing {
 
     init(in history: History, faults: [FaultRecord]) {
         self.rosters =
-            history.subjectRules.allowsSelfFencing ? history.events(of: RosterEvent.self) : []
+            history.subject.allowsSelfFencing ? history.events(of: RosterEvent.self) : []
         self.members = Self.members(in: self.rosters.last?.event.entries ?? [])
         self.faults = faults
     }

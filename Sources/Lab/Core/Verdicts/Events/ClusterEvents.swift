@@ -6,7 +6,10 @@ package struct LeaderEvent: RunEvent {
 
     /// Empty if there is no leader.
     package var member: String
+    /// For roles, the lab's number of the leader.
     package var term: Int64
+    /// For roles, the term that the leader reported.
+    var systemTerm: Int64?
     /// For roles, the longest time by which the change can precede the event, in nanoseconds.
     var lag: Int64?
     /// For roles, whether the member counts as the leader although no promotion was seen.
@@ -15,11 +18,13 @@ package struct LeaderEvent: RunEvent {
     package init(
         member: String,
         term: some BinaryInteger,
+        systemTerm: Int64? = nil,
         lag: Int64? = nil,
         mayBeStale: Bool = false
     ) {
         self.member = member
         self.term = Int64(clamping: term)
+        self.systemTerm = systemTerm
         self.lag = lag
         self.mayBeStale = mayBeStale
     }
@@ -27,6 +32,7 @@ package struct LeaderEvent: RunEvent {
     package init(_ event: LabEvent) {
         self.member = event["member"] ?? ""
         self.term = event.number("term") ?? 0
+        self.systemTerm = event.number("systemTerm")
         self.mayBeStale = event.flag("mayBeStale")
         if let lag: Int64 = event.number("lag"), (0...History.times.upperBound).contains(lag) {
             self.lag = lag
@@ -36,7 +42,7 @@ package struct LeaderEvent: RunEvent {
     package var fields: [LabEvent.Field] {
         .present([
             "member": self.member, "term": self.term, "lag": self.lag,
-            "mayBeStale": self.mayBeStale,
+            "mayBeStale": self.mayBeStale, "systemTerm": self.systemTerm,
         ])
     }
 }
@@ -72,6 +78,8 @@ package struct MemberStateEvent: RunEvent {
     package var detail: String?
     /// For `stopping` and `paused`, whether the request came from outside the lab.
     package var isExternal = false
+    /// For `failed`, whether the start limit prevented a restart; it is derived on reading.
+    private(set) var isAtStartLimit = false
 
     package init(_ state: State, of member: String) {
         self.member = member
@@ -87,6 +95,7 @@ package struct MemberStateEvent: RunEvent {
         self.signal = event.number("signal")
         self.detail = event["detail"]
         self.isExternal = event.flag("external")
+        self.isAtStartLimit = self.detail?.hasPrefix("start limit") ?? false
     }
 
     package var fields: [LabEvent.Field] {

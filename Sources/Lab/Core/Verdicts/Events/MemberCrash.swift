@@ -68,6 +68,9 @@ package struct MemberCrash: RunEvent, Hashable {
     /// The name of the signal, unless only another process can have sent it.
     var fatalSignal: String? { self.signal.flatMap { Self.fatalSignals[$0] } }
 
+    /// Whether Go's runtime raised the panic, as for a nil pointer or a bad index.
+    package var isRuntimeError: Bool { self.firstLine?.contains("runtime error") ?? false }
+
     /// Whether the exit is a failure, whatever the log says.
     package var hasFailed: Bool { self.exitStatus ?? 0 != 0 || self.fatalSignal != nil }
 }

@@ -7,8 +7,9 @@ struct AppendModel: ValueModel {
     /// No more than a transaction of the workload has, so that a slow database answers in time.
     private static let keysPerFinalRead = 4
 
-    let writeVerb = ValueStep.Verb.append
-    let readVerb = ValueStep.Verb.readList
+    let verbs = Verb.ofLists
+    let writeVerb = Verb.append
+    let readVerb = Verb.readList
     let keepsEveryWrite = true
     let writeNoun = "write"
 
@@ -38,17 +39,21 @@ struct AppendModel: ValueModel {
                 expected: .isolation(level)
             )
         }
-        let final = FinalElements(of: history, leader: course.finalLeader)
+        // Another tool's history marks no read as final.
+        let isImported = history.imported != nil
+        let final = isImported ? nil : FinalElements(of: history, leader: course.finalLeader)
         let check = IsolationCheck(of: history, final: final)
         let outcome = check.outcome(at: level)
         var results = CheckerResults(order: outcome.verdict, finalElements: final, of: history)
         results.furtherViolations = Array(outcome.violations.dropFirst())
-        return DataCheck(
+        var data = DataCheck(
             results: results,
             name: .isolation,
             expected: .isolation(level),
             observed: check.isStrongestLevelKnown ? .isolation(check.strongestLevel) : nil
         )
+        if isImported { data.importedSummary = ImportedSummary(check, at: level, of: history) }
+        return data
     }
 }
 

@@ -33,9 +33,9 @@ package protocol DataModel: Sendable {
 }
 
 extension DataModel {
-    var actions: [WorkloadOptions.Weight]? { nil }
+    package var actions: [WorkloadOptions.Weight]? { nil }
 
-    func workload(_ options: WorkloadOptions, clients: Int, seed: UInt64) -> any Workload {
+    package func workload(_ options: WorkloadOptions, clients: Int, seed: UInt64) -> any Workload {
         options.workload(clients: clients, seed: seed)
     }
 }
@@ -44,14 +44,30 @@ extension DataModel {
 package struct DataCheck: Sendable {
     package var results: CheckerResults
     /// The check under which reports show `results.order`.
-    var name = CheckName.linearizable
-    var expected = ExpectationResult.Limit.yes
+    var name: CheckName
+    let expected: ExpectationResult.Limit
     /// Nil for a plain yes or no.
-    var observed: ExpectationResult.Observation?
+    let observed: ExpectationResult.Observation?
     /// The cost of each restore, in order of time.
-    var restores: [RestoreOutcome] = []
+    let restores: [RestoreOutcome]
     /// Sentences on anomalies that the expectations allow.
     var remarks: [String] = []
+    /// Nil unless the history is another tool's.
+    var importedSummary: ImportedSummary?
+
+    package init(
+        results: CheckerResults,
+        name: CheckName = .linearizable,
+        expected: ExpectationResult.Limit = .yes,
+        observed: ExpectationResult.Observation? = nil,
+        restores: [RestoreOutcome] = []
+    ) {
+        self.results = results
+        self.name = name
+        self.expected = expected
+        self.observed = observed
+        self.restores = restores
+    }
 }
 
 extension WorkloadOptions.Kind {
@@ -71,11 +87,16 @@ extension WorkloadOptions.Kind {
 }
 
 extension History {
+    /// The built-in data model of its operations, or of its workload while it has none.
     package var model: any DataModel {
-        if self.hasValueTransactions { return AppendModel() }
+        let hasRevisions = self.subject.hasRevisions
+        if let verb = self.firstVerb {
+            let models: [any ValueModel] = [RegisterModel(), SetModel(), AppendModel()]
+            if let model = models.first(where: { $0.verbs.contains(verb) }) { return model }
+        }
         let kind = self[.workload].flatMap(WorkloadOptions.Kind.init)
-        if let model = kind?.model(hasEtcdAPI: self.hasEtcdAPI) { return model }
+        if let model = kind?.model(hasEtcdAPI: hasRevisions) { return model }
         // Mixed workloads and histories of other origin name no kind.
-        return self.subjectRules.defaultModel
+        return hasRevisions ? EtcdModel() : RegisterModel()
     }
 }

@@ -4,8 +4,9 @@ import Workloads
 
 /// Registers with reads, writes and compare-and-set by value.
 struct RegisterModel: ValueModel {
-    let writeVerb = ValueStep.Verb.write
-    let readVerb = ValueStep.Verb.read
+    let verbs = Verb.ofRegisters
+    let writeVerb = Verb.write
+    let readVerb = Verb.read
     let keepsEveryWrite = false
     let actions: [WorkloadOptions.Weight]? = PlainRegisterWorkload.weights
 
@@ -14,7 +15,10 @@ struct RegisterModel: ValueModel {
     }
 
     func check(_ course: RunCourse, held _: Expectations, effort _: Judgement.Effort) -> DataCheck {
-        let verdict = RegisterCheck(of: course.history).verdict
-        return DataCheck(results: CheckerResults(order: verdict, of: course.history))
+        let history = course.history
+        let registers = RegisterCheck(of: history)
+        var check = DataCheck(results: CheckerResults(order: registers.verdict, of: history))
+        if history.imported != nil { check.importedSummary = ImportedSummary(registers) }
+        return check
     }
 }

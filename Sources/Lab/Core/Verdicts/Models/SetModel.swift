@@ -3,8 +3,9 @@ import Histories
 
 /// Sets that only grow.
 struct SetModel: ValueModel {
-    let writeVerb = ValueStep.Verb.add
-    let readVerb = ValueStep.Verb.list
+    let verbs = Verb.ofSets
+    let writeVerb = Verb.add
+    let readVerb = Verb.list
     let keepsEveryWrite = true
 
     func check(
@@ -12,7 +13,9 @@ struct SetModel: ValueModel {
         held expectations: Expectations,
         effort _: Judgement.Effort
     ) -> DataCheck {
-        let final = FinalElements(of: course.history, leader: course.finalLeader)
+        // Another tool's history marks no read as final.
+        let census = course.history.imported == nil ? nil : ElementCensus(of: course.history)
+        let final: any LostElements = census ?? FinalElements(of: course.history, leader: course.finalLeader)
         let sets = SetCheck(of: course.history, lost: Set(final.lost))
         let allowsDuplicates = expectations.allowDuplicates ?? !expectations.linearizable
         let violations = sets.violations(
@@ -35,6 +38,9 @@ struct SetModel: ValueModel {
                 duplicated: sets.duplicated
             )
         )
+        check.importedSummary = census.map {
+            ImportedSummary(sets, $0, isLinearizable: expectations.linearizable)
+        }
         if allowsDuplicates, let duplicate = sets.duplicate {
             check.remarks.append(
                 "The sets had \(Figures.quantity(sets.duplicated, "duplicated element")), which the expectations allow: \(duplicate.detail)"

@@ -1,23 +1,25 @@
 import Checkers
 import Faults
-import Histories
-import Workloads
+package import Histories
+package import Workloads
 
 /// A data model without revisions, whose operations are `ValueStep`s.
-protocol ValueModel: DataModel {
-    var writeVerb: ValueStep.Verb { get }
-    var readVerb: ValueStep.Verb { get }
+package protocol ValueModel: DataModel {
+    var verbs: [Verb] { get }
+    /// The two of them that the canary and the final reads use.
+    var writeVerb: Verb { get }
+    var readVerb: Verb { get }
     /// Whether a key is a collection that only grows.
     var keepsEveryWrite: Bool { get }
 }
 
 extension ValueModel {
-    var hasRevisions: Bool { false }
-    var hasTransactions: Bool { self.writeVerb.isTransactional }
-    var countsLostWrites: Bool { self.keepsEveryWrite }
-    var writeNoun: String { self.writeVerb.rawValue }
+    package var hasRevisions: Bool { false }
+    package var hasTransactions: Bool { self.writeVerb.isTransactional }
+    package var countsLostWrites: Bool { self.keepsEveryWrite }
+    package var writeNoun: String { self.writeVerb.name }
 
-    func canary() -> any CanarySource {
+    package func canary() -> any CanarySource {
         ValueCanary(
             write: self.writeVerb,
             read: self.readVerb,
@@ -25,19 +27,19 @@ extension ValueModel {
         )
     }
 
-    func write(_ value: Symbol, to key: Symbol) -> WorkloadOperation.Request {
+    package func write(_ value: Symbol, to key: Symbol) -> WorkloadOperation.Request {
         .values([ValueStep(self.writeVerb, key: key, value: value)])
     }
 
-    func read(_ key: Symbol) -> WorkloadOperation.Request {
+    package func read(_ key: Symbol) -> WorkloadOperation.Request {
         .values([ValueStep(self.readVerb, key: key)])
     }
 
-    func finalReads(of keys: [Symbol], symbols: inout SymbolTable) -> [WorkloadOperation.Request] {
+    package func finalReads(of keys: [Symbol], symbols: inout SymbolTable) -> [WorkloadOperation.Request] {
         keys.map(self.read)
     }
 
-    func unsettledKeys(in history: History) -> [Symbol] {
+    package func unsettledKeys(in history: History) -> [Symbol] {
         self.keepsEveryWrite ? FinalElements(of: history).unsettledKeys : []
     }
 }

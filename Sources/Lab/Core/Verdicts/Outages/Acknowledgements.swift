@@ -42,6 +42,6 @@ extension History {
             && !self.steps[operation.succeeded ? operation.success : operation.failure].contains {
                 if case .put = $0 { true } else { false }
             }
-            && self.labels.contains("etcdserver: mvcc: database space exceeded")
+            && self.errorKinds.contains(.noSpace)
     }
 }

@@ -20,13 +20,6 @@ struct ApplicationView {
         var share: Double
     }
 
-    /// The errors without a connection, and those of a member that sends its clients elsewhere.
-    private static let refusals = ["unavailable", "no connection", History.redirected]
-    /// The further errors after which the client repeats a read at the next member.
-    private static let readRetries = [
-        "etcdserver: leader changed", "etcdserver: no leader", "etcdserver: server stopped",
-    ]
-
     /// The canary's writes and its reads, which count equally, or all of the workload's requests.
     private let streams: [[Slice]]
     /// The times of the requests that it rests on, ascending.
@@ -43,7 +36,7 @@ struct ApplicationView {
         // The repetition of a read fails too if no member serves a read in the time that is left.
         func isRepeatedInVain(_ read: Operation) -> Bool {
             let deadline = read.call + requests.timeout
-            guard Self.readRetries.contains(requests.history.labels[Int(read.error)]),
+            guard requests.history.errorKind(of: read) == .interrupted,
                 read.ret < deadline, deadline <= requests.end
             else { return false }
             return reads.count(in: read.ret..<deadline) == 0
@@ -124,20 +117,18 @@ struct ApplicationView {
         isDown: inout Bool
     ) -> Result {
         // The client of a load balancer has no other address to try.
-        guard !requests.isBalanced, requests.knowsClientRetries else {
+        guard !requests.isBalanced, requests.hasEtcdRetries else {
             return requests.hasFailed(operation) ? .failed : .served
         }
-        let error = requests.history.labels[Int(operation.error)]
+        let error = requests.history.errorKind(of: operation)
         let isWrite = requests.history.operationClass(operation) == .write
         // Only a write that never left has a definite outcome after its timeout.
         let isUnsent =
-            error == "deadlineExceeded" && (isWrite || isDown)
-            || error == History.timeoutBeforeCommit && isDown
-        isDown = operation.outcome == .fail && (Self.refusals.contains(error) || isUnsent)
-        if isDown || !isWrite && Self.readRetries.contains(error) { return .skipped }
-        let isRepeated =
-            error == "context deadline exceeded"
-            || !isWrite && error.hasPrefix("etcdserver: request timed out")
+            error == .clientTimeout && (isWrite || isDown)
+            || error == .timeoutBeforeCommit && isDown
+        isDown = operation.outcome == .fail && (error == .refused || isUnsent)
+        if isDown || !isWrite && error == .interrupted { return .skipped }
+        let isRepeated = error == .unproposed || !isWrite && error == .serverTimeout
         if isRepeated, requests.outlastsServerTimeout { return .skipped }
         return requests.hasFailed(operation) ? .failed : .served
     }

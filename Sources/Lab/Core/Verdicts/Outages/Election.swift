@@ -13,8 +13,8 @@ package struct Election: Interruption, Sendable, Hashable {
     package var isSameTerm: Bool
     /// Whether the new term is no higher than the old one, because a power loss erased the votes.
     var reusesTerm: Bool
-    /// The number of terms that began in it.
-    var newTerms: Int64
+    /// The number of terms that began in it; nil if a leader reported none.
+    var newTerms: Int64?
     /// From the loss of the old leader to the first evidence of the next.
     package var time: Range<Int64>
     package var counted: [Range<Int64>]

@@ -68,7 +68,7 @@ package struct FaultOutage: Sendable, Hashable {
     /// Whether it restarted or disabled a member, which then has to catch up.
     package var needsCatchUp: Bool
     /// The number of terms that began in its elections.
-    package var termsBurnt: Int64
+    package var termsBurnt: Int64?
     /// The errors of operations called from one client timeout before the window
     /// to its end, most frequent first.
     package var errors: [ErrorCount]

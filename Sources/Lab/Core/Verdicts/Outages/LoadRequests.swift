@@ -19,8 +19,8 @@ struct LoadRequests: Sendable {
     let outlastsServerTimeout: Bool
     /// See `RecordedSetup.isBalanced`.
     let isBalanced: Bool
-    /// See `SubjectRules.knowsClientRetries`.
-    let knowsClientRetries: Bool
+    /// See `Subject.hasEtcdRetries`.
+    let hasEtcdRetries: Bool
     /// The start of the final phase, or the end of the run.
     let end: Int64
     /// The end of the workload, after which only the canary sends; nil if the history does not record it.
@@ -29,13 +29,14 @@ struct LoadRequests: Sendable {
     private let timeline: RunTimeline
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
-        let limit = timeline.loadEnd
+        // Another tool's history has no times, and therefore no outages.
+        let limit = history.imported == nil ? timeline.loadEnd : 0
         self.history = history
         self.timeline = timeline
         let setup = RecordedSetup(of: history)
         self.timeout = setup.clientTimeout
         self.isBalanced = setup.isBalanced
-        self.knowsClientRetries = history.subjectRules.knowsClientRetries
+        self.hasEtcdRetries = history.subject.hasEtcdRetries
         let serverTimeout = Self.serverTimeoutMin + 2 * (setup.electionTimeout ?? 1_000_000_000)
         self.outlastsServerTimeout = setup.clientTimeout > serverTimeout
         self.end = min(limit, duration)
@@ -86,8 +87,7 @@ struct LoadRequests: Sendable {
         if operation.isOpen { return deadline }
         if operation.completion > operation.call { return min(operation.completion, deadline) }
         // The simulator of 0.4.0 recorded no such times. Any error but a timeout may have come at once.
-        let error = self.history.labels[Int(operation.error)]
-        let isTimeout = error.isEmpty || error == "deadline exceeded"
+        let isTimeout = [.noError, .simulatedTimeout].contains(self.history.errorKind(of: operation))
         return isTimeout ? deadline : operation.call + 1
     }
 

@@ -25,11 +25,16 @@ final class OutageTable {
     private var timeline: RunTimeline { self.course.timeline }
     private var end: Int64 { self.course.duration }
 
+    private static func newTerms(in elections: [Election]) -> Int64? {
+        let counts = elections.compactMap(\.newTerms)
+        return counts.count == elections.count ? counts.reduce(0, &+) : nil
+    }
+
     init(of course: RunCourse, _ requests: RequestIndex) {
         self.course = course
         self.requests = requests
         self.removals = EndpointRemoval.all(in: course.history)
-        self.writers = course.history.hasTerms ? [] : course.history.membersServingTogether(.write)
+        self.writers = course.history.hasEtcdAPI ? [] : course.history.membersServingTogether(.write)
         self.starts = course.faults.map { $0.window(until: course.duration).lowerBound }.sorted()
         self.unacknowledged = course.history.operations.filter { $0.outcome != .ok && !$0.isCanary }
     }
@@ -136,7 +141,7 @@ final class OutageTable {
             recovery: self.recovery(of: fault, before: reach),
             catchUp: self.course.catchUps.time(after: fault, reach: reach),
             needsCatchUp: self.course.catchUps.isNeeded(after: fault, window: window),
-            termsBurnt: elections.reduce(0) { $0 &+ $1.newTerms },
+            termsBurnt: Self.newTerms(in: Array(elections)),
             errors: self.errors(within: window),
             failedRequests: self.requests.failures(
                 calledIn: min(fault.requestedStart, window.lowerBound)..<window.upperBound,
@@ -267,8 +272,8 @@ extension RunCourse {
             }
         }
         guard first != .max, !self.delayedResponses.contains(first) else { return nil }
-        // Without terms, a response long before the new leader may be the old one's.
-        guard self.history.hasTerms || first >= vacancy.time.upperBound - self.electionResolution
+        // A client program's responses have no terms, so one long before the new leader may be the old one's.
+        guard self.history.hasEtcdAPI || first >= vacancy.time.upperBound - self.electionResolution
         else { return nil }
         return self.majority.length(within: loss..<first)
     }

@@ -17,7 +17,7 @@ struct PartialOutages {
     /// Transactions have none, because they wait for each other's keys in a healthy system.
     init(of wanted: OperationClass, in requests: LoadRequests) {
         let history = requests.history
-        guard !history.model.hasRevisions, !history.model.hasTransactions else { return }
+        guard !history.subject.hasRevisions, !history.hasValueTransactions else { return }
         let attempts = requests.sent.filter { history.operationClass($0) == wanted }
         let served = Dictionary(grouping: attempts.filter { $0.outcome == .ok }, by: \.member)
         let byKey = Dictionary(grouping: attempts) { history.valueSteps(of: $0).first?.key }

@@ -122,7 +122,7 @@ extension ReviewEvidence {
             if self.failedRequests(in: topic).share > Self.noticeableShare {
                 let limit = Figures.fixed(100 * Self.noticeableShare, 0)
                 let excess = "Over \(limit)% of requests fail in \(name)"
-                if self.course.history.subjectRules.knowsClientRetries {
+                if self.course.history.subject.hasEtcdRetries {
                     draft.exceededLimits.append("\(excess).")
                 } else {
                     draft.doubts.append("\(excess), unless your application repeats them.")
@@ -190,7 +190,7 @@ extension ReviewEvidence {
         self.rules.judgeUpgrade(self, in: &draft)
         self.limitOutages(of: self.trials(.upgrade, .downgrade), in: &draft)
         guard let trial = self.trials(.upgrade).first else { return draft }
-        let knowsReleases = self.course.history.subjectRules.knowsReleases
+        let knowsReleases = self.course.history.hasEtcdAPI
         let stores = knowsReleases ? self.course.timeline.stores(during: trial.row.window) : []
         let route = stores.isEmpty ? "" : " from \(stores.joined(separator: " to "))"
         draft.figures = [

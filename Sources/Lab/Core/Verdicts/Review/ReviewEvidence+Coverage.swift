@@ -3,9 +3,14 @@ import Histories
 
 /// The evidence that the steps reached a cluster whose quorum, timeouts and files the lab does not know.
 extension ReviewEvidence {
+    /// Whether the lab knows the cluster's protocol and timeouts; a declared quorum does not give those.
+    private var knowsFailover: Bool {
+        self.course.history.hasEtcdAPI && self.course.timeline.hasQuorums
+    }
+
     /// A sentence about the first of these steps whose write outage only the heal ended.
     func lastingOutage(among trials: [Trial]) -> String? {
-        guard !self.course.timeline.hasQuorums else { return nil }
+        guard !self.knowsFailover else { return nil }
         let lasting = trials.first { trial in
             guard let heal = trial.fault.requestedEnd, let outage = trial.outage else {
                 return false
@@ -21,7 +26,7 @@ extension ReviewEvidence {
 
     /// Asynchronous replication loses writes only if another member takes over from an isolated leader.
     var doubtOfFailover: String? {
-        guard !self.course.timeline.hasQuorums, self.course.initialVoters.count > 1 else {
+        guard !self.knowsFailover, self.course.initialVoters.count > 1 else {
             return nil
         }
         let isolations = self.trials(.member).filter { $0.fault.fault.kind == .isolate }

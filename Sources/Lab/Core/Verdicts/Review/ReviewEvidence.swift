@@ -38,7 +38,9 @@ final class ReviewEvidence {
 
     var course: RunCourse { self.judgement.course }
     var setup: RecordedSetup { self.course.setup }
-    var rules: any ReviewRules { self.course.history.subjectRules.review }
+    var rules: any ReviewRules {
+        self.course.history.hasEtcdAPI ? EtcdReviewRules() : SystemReviewRules()
+    }
     var hasLeader: Bool { !self.course.history.storeLacks("leader") }
     var hasData: Bool { self.course.history[.data] != nil }
 

@@ -2,7 +2,7 @@ import Checkers
 import Faults
 import Histories
 
-/// The leaders of a cluster whose members report roles but no terms.
+/// The leaders of a cluster whose members report only their own roles.
 ///
 /// There is no leader while no running member claims the role. It is unknown whether a claimant leads while
 /// its writes fail, while it is cut off from most members, and between two polls with different answers.
@@ -19,6 +19,7 @@ struct RoleClaims: LeaderEvidence {
     private let states: ClusterStates
     private let requests: LoadRequests
     private let end: Int64
+    private let reportedTerms: ReportedTerms
     private let staleClaims: StaleClaims
     private let writes: Acknowledgements
     /// The acknowledged writes, each from its call to its response, in order of their calls.
@@ -41,6 +42,7 @@ struct RoleClaims: LeaderEvidence {
         self.states = states
         self.requests = requests
         self.end = end
+        self.reportedTerms = timeline.terms
         self.staleClaims = StaleClaims(in: history, states)
         self.writes = OutageSearch(for: .write, in: requests, majority: majority)
             .acknowledgements(vacancies: [])
@@ -96,7 +98,7 @@ struct RoleClaims: LeaderEvidence {
                 term: new?.term,
                 isSameTerm: isSameTerm,
                 reusesTerm: false,
-                newTerms: isSameTerm ? 0 : max(0, (new ?? old).term &- old.term),
+                newTerms: isSameTerm ? 0 : self.reportedTerms.count(from: old.term, to: (new ?? old).term),
                 time: time,
                 counted: majority.pieces(of: time),
                 isCutShort: majority.touchesRestore(time),

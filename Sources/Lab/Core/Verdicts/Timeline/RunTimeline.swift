@@ -41,12 +41,14 @@ package struct RunTimeline: Sendable {
     package var restores: [Int64] = []
     /// Whether the store is known to serve with a majority of its voters, and only then.
     package let hasQuorums: Bool
+    package let terms: ReportedTerms
     /// Nil if the history records no roster.
     private let roster: [String: [RoleSpan]]?
 
     /// Reads the events of a history that ends at `end`.
     package init(of history: History, until end: Int64) {
-        self.hasQuorums = history.hasTerms && !history.storeLacks("leader")
+        self.hasQuorums = history.subject.hasMajorityQuorum
+        self.terms = ReportedTerms(in: history)
         self.roster = RoleSpan.all(in: history, until: end)
         self.phases = history.events(of: RunPhase.self).filter { $0.time <= end }
         var voters = history.events(of: VotersEvent.self).map { ($0.time, $0.event.members) }
@@ -174,7 +176,7 @@ package struct RunTimeline: Sendable {
         var note: String?
         for (time, event) in events where time <= end {
             if let detail = event.detail, state == .down {
-                if detail.hasPrefix("start limit") { note = detail }
+                if event.isAtStartLimit { note = detail }
                 if event.state == .started { note = "then \(detail)" }
             }
             guard let next = Self.state(after: event, before: state) else { continue }

@@ -47,7 +47,7 @@ struct AppendWorkload: Workload {
 
     func completed(client: Int, result: WorkloadResult) {}
 
-    private static func verbs(of action: Action, _ random: inout SeededRandom) -> [ValueStep.Verb] {
+    private static func verbs(of action: Action, _ random: inout SeededRandom) -> [Verb] {
         let count = 2 + random.below(3)
         switch action {
         case .read: return Array(repeating: .readList, count: count)

@@ -8,7 +8,7 @@ package struct PlainRegisterWorkload: Workload {
     ]
 
     private let keys: Int
-    private let actions: ActionTable<ValueStep.Verb>
+    private let actions: ActionTable<Verb>
     private var clients: [ClientDrawing]
     private var open: [ValueStep?]
     /// The value of each register that was last read or written.
@@ -33,7 +33,7 @@ package struct PlainRegisterWorkload: Workload {
             if step.expected == nil { step.verb = .write }
         }
         self.open[client] = step
-        return WorkloadOperation(step.verb.rawValue, .values([step]))
+        return WorkloadOperation(step.verb.name, .values([step]))
     }
 
     package mutating func completed(client: Int, result: WorkloadResult) {

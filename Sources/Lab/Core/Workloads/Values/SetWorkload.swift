@@ -9,7 +9,7 @@ struct SetWorkload: Workload {
 
     private let keys: Int
     private let writesPerKey: Int
-    private let actions: ActionTable<ValueStep.Verb>
+    private let actions: ActionTable<Verb>
     private var clients: [ClientDrawing]
     private var adds = 0
 
@@ -33,7 +33,7 @@ struct SetWorkload: Workload {
             key: symbols.intern("s\(max(0, self.adds / self.writesPerKey - age))")
         )
         if verb == .add { step.value = self.clients[client].value(symbols: &symbols) }
-        return WorkloadOperation(verb.rawValue, .values([step]))
+        return WorkloadOperation(verb.name, .values([step]))
     }
 
     func completed(client: Int, result: WorkloadResult) {}

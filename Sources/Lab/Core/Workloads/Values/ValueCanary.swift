@@ -2,13 +2,13 @@ package import Histories
 
 /// The canary of a data model without revisions: plain writes of unique values, and reads.
 package struct ValueCanary: CanarySource {
-    private let writeVerb: ValueStep.Verb
-    private let readVerb: ValueStep.Verb
+    private let writeVerb: Verb
+    private let readVerb: Verb
     private let keepsEveryWrite: Bool
     private var count: Int32 = 0
 
     /// If a key keeps every write, the writes move from key to key and the reads go to an empty one.
-    package init(write: ValueStep.Verb, read: ValueStep.Verb, keepsEveryWrite: Bool) {
+    package init(write: Verb, read: Verb, keepsEveryWrite: Bool) {
         self.writeVerb = write
         self.readVerb = read
         self.keepsEveryWrite = keepsEveryWrite

@@ -3,7 +3,7 @@ package import Histories
 /// An operation of a data model without revisions, with texts in place of a history's symbols.
 package struct ValueMessage: Sendable {
     package struct Step: Sendable {
-        package let verb: ValueStep.Verb
+        package let verb: Verb
         package fileprivate(set) var key: String
         package let value: String?
         package let expected: String?

@@ -49,12 +49,13 @@ const toneOf = (member) => {
 
 const updateCard = (card, member, state, selected) => {
   const { name } = member, [button, clients] = card.children;
+  const lag = state.hasRevisions ? ` · lag ${member.lag}` : "";
   const role = member.state === "running" ? member.role : member.state;
   card.className = `card ${toneOf(member)}`;
   card.style.setProperty("--member", colourOf(name));
   const texts = {
     role: role === "-" ? member.state : role,
-    term: state.hasTerms ? `term ${member.term} · lag ${member.lag}` : "",
+    term: state.hasTerms ? `term ${member.term}${lag}` : "",
     revision: state.hasRevisions ? `rev ${member.revision}` : member.address,
     version: member.version,
   };

@@ -72,6 +72,14 @@ extension ClusterSpec {
                     self.problem("\(path).role", "only the first service can have roles")
                 )
             }
+            if group.reportsTerms ?? false, !group.hasRoles {
+                problems.append(self.problem("\(path).terms", "terms needs the key role"))
+            }
+            if index > 0, group.quorum != nil {
+                problems.append(
+                    self.problem("\(path).quorum", "only the first service can have a quorum")
+                )
+            }
             if index > 0, group.maintenance != nil {
                 problems.append(
                     self.problem(

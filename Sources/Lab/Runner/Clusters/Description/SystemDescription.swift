@@ -122,5 +122,19 @@ package enum SystemDescription {
             },
             write: { $0.role.isEmpty ? $0.roleSource.map { .word($0) } : .strings($0.role) }
         )
+        keys.add(
+            "terms",
+            .boolean,
+            "Whether each role comes with the member's term: the second word of the role command, or the client's field term. Default: false.",
+            read: { $0.reportsTerms = $1.boolean },
+            write: { $0.reportsTerms.map(JSONText.boolean) }
+        )
+        keys.add(
+            "quorum",
+            .choice(["majority"]),
+            "The members that the service needs in order to serve. Time without them counts against no limit. First service only. Default: unknown, so all time counts.",
+            read: { $0.quorum = $1.word() },
+            write: { $0.quorum.map { .word($0) } }
+        )
     }
 }

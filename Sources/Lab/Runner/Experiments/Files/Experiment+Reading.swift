@@ -114,9 +114,7 @@ extension Experiment {
     /// Sets the workload, and turns on the checks that apply to it.
     package mutating func use(_ workload: WorkloadOptions) {
         self.workload = workload
-        self.expectations.users = self.workload.kind == .users
-        self.expectations.watch = self.workload.kinds.contains(where: \.hasWatches)
-        self.expectations.lease = self.workload.kinds.contains(where: \.hasLeases)
+        self.expectations.cover(workload)
     }
 
     mutating func readPinning(_ value: YAMLValue) {

@@ -109,10 +109,7 @@ package struct Experiment: Sendable, Hashable {
         var expectations = self.expectations
         // The board's workload has no final reads, and no end at which to prove anything.
         expectations.progress = expectations.lostAcks != nil
-        if self.workload.kind.needsAPIServers {
-            expectations.apiReads = true
-            expectations.serializableReadsMayBeStale = true
-        }
+        expectations.adoptReadRules(of: self.workload)
         let asked = self.rate * Double(self.duration) / 1e9
         expectations.operationsMin = max(1, min(100, Int(asked / 10)))
         return expectations

@@ -80,7 +80,8 @@ extension ResolvedCluster {
     package var headerFields: [LabEvent.Field] {
         let zones = self.members.compactMap { member in member.zone.map { "\(member.name)=\($0)" } }
         return HeaderKey.fields([
-            .system: self.system?.name, .zones: zones.headerValue, .conditions: self.conditionsText,
+            .system: self.system?.name, .subject: self.system?.subject.field,
+            .zones: zones.headerValue, .conditions: self.conditionsText,
             .data: self.data?.text,
             .privateData: self.hasPrivateData ? "yes" : nil,
             .kubernetes: self.kubernetes.map {
@@ -119,5 +120,14 @@ extension ResolvedCluster {
             .livenessCheck: liveness?.check, .livenessPort: liveness?.port.rawValue,
             .livenessDefect: liveness?.defect?.rawValue,
         ])
+    }
+}
+
+extension ReplicatedSystem {
+    fileprivate var subject: Subject {
+        var subject = Subject.system
+        if self.hasTerms { subject.facts.insert(.terms) }
+        if self.hasMajorityQuorum { subject.facts.insert(.majorityQuorum) }
+        return subject
     }
 }

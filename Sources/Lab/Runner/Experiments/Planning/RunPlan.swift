@@ -336,7 +336,7 @@ extension Experiment {
     ) -> [String] {
         var warnings =
             cluster.differences.map(\.sentence) + [cluster.probeObstacle].compactMap(\.self)
-            + (cluster.hasQuorums
+            + (cluster.hasEtcdAPI && cluster.hasQuorums
                 ? ScheduleForecast(schedule, of: self, on: cluster).sentences : [])
         if !self.isSequential,
             let step = schedule.steps.first(where: { $0.end ?? 0 > self.duration })

@@ -35,7 +35,7 @@ extension ProcessLauncher {
             return MemberObservation(member: member.name, isReachable: true)
         }
         let deadline = ContinuousClock.now + Self.roleLimit
-        let output: String?
+        let output: RoleAnswer?
         do { output = try await self.role(of: member, in: group, within: Self.roleLimit) } catch {
             return .unreachable(
                 member.name,
@@ -55,9 +55,8 @@ extension ProcessLauncher {
         }
         var observation = MemberObservation(member: member.name, isReachable: true)
         observation.process = child.pid
-        observation.role = output?.split(whereSeparator: \.isWhitespace).first.map {
-            String($0.prefix(20).filter { $0.isLetter || $0.isNumber || "-_".contains($0) })
-        }
+        observation.role = output?.role
+        if group.reportsTerms ?? false { observation.systemTerm = output?.term }
         return observation
     }
 }

@@ -29,6 +29,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     package var alarms: [String]?
     /// The reported role of a system's member.
     package var role: String?
+    /// The term that came with that role.
+    package var systemTerm: Int64?
     /// The process of a system's member, which reveals a restart between two polls.
     var process: Int32?
 
@@ -58,10 +60,20 @@ package struct LeaderChange: Codable, Hashable, Sendable {
     package var member: String
     /// The leader's term; without a leader, the highest term of any member.
     package var term: UInt64
+    /// For roles, the term that the leader reported.
+    package var systemTerm: Int64?
     /// For roles, the longest time by which the change can precede `time`.
     package var lag: Int64?
     /// See `RoleTracker.mayBeStale`.
     package var mayBeStale: Bool?
+
+    /// True if `term` numbers the leaders of a system; otherwise nil.
+    var isFromRoles: Bool?
+
+    /// The term to show; nil if the members report none.
+    package var reportedTerm: Int64? {
+        self.isFromRoles == nil ? Int64(clamping: self.term) : self.systemTerm
+    }
 
     package init(time: Int64, member: String, term: UInt64) {
         self.time = time
@@ -294,9 +306,11 @@ package final class Observer: Sendable {
                 member: state.roles?.leader ?? state.tracker.leader ?? "",
                 term: state.roles?.term ?? state.tracker.term
             )
-            guard leader.member != state.leader.member || leader.term != state.leader.term else {
-                return
-            }
+            if state.roles != nil { leader.isFromRoles = true }
+            leader.systemTerm = state.roles?.systemTerm
+            let old = state.leader
+            guard (leader.member, leader.term) != (old.member, old.term) || leader.systemTerm != old.systemTerm
+            else { return }
             if let earliest = state.roles?.changedAfter { leader.lag = leader.time - earliest }
             if !leader.member.isEmpty { leader.mayBeStale = state.roles?.mayBeStale }
             state.leader = leader
@@ -306,7 +320,7 @@ package final class Observer: Sendable {
     }
 
     private static func role(in observation: MemberObservation) -> RoleTracker.Answer {
-        if let role = observation.role { return .role(role) }
+        if let role = observation.role { return .role(role, term: observation.systemTerm) }
         if observation.isReachable { return .unknown }
         return observation.isRefused ? .down : .silent
     }

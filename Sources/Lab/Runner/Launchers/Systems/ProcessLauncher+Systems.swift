@@ -37,13 +37,14 @@ extension ProcessLauncher {
         of member: ResolvedMember,
         in group: ReplicatedSystem.Group,
         within limit: Duration
-    ) async throws -> String? {
+    ) async throws -> RoleAnswer? {
         guard group.roleSource == .client else {
-            return try? await CapturedCommand.output(
+            let output = try? await CapturedCommand.output(
                 of: self.plan(of: group.role, for: member.name),
                 for: "its role command",
                 within: limit
             )
+            return output.map(RoleAnswer.init)
         }
         func log(_ problem: String) {
             guard !Task.isCancelled else { return }
@@ -58,7 +59,9 @@ extension ProcessLauncher {
         do throws(ClientProcess.Mishap) {
             let answer = try await client.perform(.role, timeout: limit)
             guard answer.outcome == .ok else { return nil }
-            return try answer.field("role", "a string") as String
+            var role = RoleAnswer(try answer.field("role", "a string"))
+            role.term = try? answer.field("term", "an integer") as Int64
+            return role
         } catch {
             client.end()
             self.members[member.name]?.roleClient = nil

@@ -48,12 +48,14 @@ extension TimelineDrawing {
                 )
                 continue
             }
+            let terms = self.report.timeline.terms
+            let inTerm = terms[leader.term].map { " in term \($0)" } ?? ""
             self.canvas.box(
                 span,
                 y: top,
                 height: 22,
                 style: "\(self.colour(of: leader.member)) reign",
-                title: "\(leader.member) was leader in term \(leader.term) for \(length)"
+                title: "\(leader.member) was leader\(inTerm) for \(length)"
             )
             for time in leader.unknown.filter({ self.shows($0.upperBound) }).prefix(Self.spanLimit)
             {
@@ -67,8 +69,8 @@ extension TimelineDrawing {
                 )
             }
             self.canvas.text(
-                "\(leader.member) · term \(leader.term)",
-                short: "\(leader.term)",
+                terms.label(of: leader),
+                short: terms[leader.term]?.description ?? leader.member,
                 over: span,
                 y: top + 15,
                 style: "on",

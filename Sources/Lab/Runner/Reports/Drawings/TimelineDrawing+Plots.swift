@@ -135,7 +135,7 @@ extension TimelineDrawing {
                 .array(
                     self.shownLeaders.prefix(Self.spanLimit).map {
                         .array([
-                            .integer($0.time.lowerBound), .string($0.member), .integer($0.term),
+                            .integer($0.time.lowerBound), .string($0.member), .optional(report.timeline.terms[$0.term]),
                         ])
                     }
                 )

@@ -181,7 +181,7 @@ struct WitnessDrawing {
                     leader.member.isEmpty ? "none" : "m\(index % SVGCanvas.memberColours)"
                 self.box(place.from, place.to, self.y, 18, style)
                 let text =
-                    leader.member.isEmpty ? "none" : "\(leader.member) · term \(leader.term)"
+                    leader.member.isEmpty ? "none" : self.report.timeline.terms.label(of: leader)
                 self.label(
                     self.fitted(text, place.to - place.from - 10),
                     place.from + 5,

@@ -29,10 +29,9 @@ struct EventTable {
         let source =
             self.report.judgement.course.setup.isBalanced
             ? "through the endpoint" : "of an application that has all endpoints"
-        let uncounted = " The time to a new leader leaves out time without a quorum."
         return
             "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
-            + " affected voters have caught up.\(self.report.timeline.hasQuorums ? uncounted : "")"
+            + " affected voters have caught up."
             + " Failed requests are those \(source)."
     }
 
@@ -52,8 +51,8 @@ struct EventTable {
     var section: Section? {
         let assessment = self.report.assessment
         // The lab sees neither the catch-up of a system nor the event that lost a write.
-        let hasTerms = self.report.history.hasTerms
-        let columns = hasTerms ? 5 : 3
+        let hasEtcdAPI = self.report.history.hasEtcdAPI
+        let columns = hasEtcdAPI ? 5 : 3
         let rows = self.report.outages.map { row in
             [self.name(row)] + self.cells(row).prefix(columns - 1).map { Cell($0) }
         }
@@ -65,7 +64,11 @@ struct EventTable {
             ]
         }
         let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
-        let notes = [self.report.timesNote, hasTerms ? self.caption : nil, self.slowLeaderNote]
+        let uncounted = "The time to a new leader leaves out time without a quorum."
+        let notes = [
+            self.report.timesNote, hasEtcdAPI ? self.caption : nil,
+            self.report.timeline.hasQuorums ? uncounted : nil, self.slowLeaderNote,
+        ]
         let caption = notes.compactMap(\.self).joined(separator: " ")
         return Section(
             "events",

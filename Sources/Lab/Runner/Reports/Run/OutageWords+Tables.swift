@@ -13,7 +13,7 @@ extension OutageWords {
         }
         let longest = max(1, times.compactMap(\.self).max() ?? 1)
         let hasCatchUps = self.hasCatchUps
-        let hasTerms = self.report.history.hasTerms
+        let hasTerms = self.report.history.subject.hasTerms
         let rows = outages.map { row -> [Cell] in
             let fault = self.report.faults[row.fault]
             let (effective, requested) = (
@@ -32,7 +32,7 @@ extension OutageWords {
                 ), Cell(self.newLeader(row)),
             ]
             let catchUp = hasCatchUps ? [Cell(self.catchUp(row))] : []
-            let terms = hasTerms ? [Cell("\(row.termsBurnt)", .num)] : []
+            let terms = hasTerms ? [Cell(row.termsBurnt?.description ?? "unknown", .num)] : []
             let figures = [
                 self.cell(.write, row, longest), self.cell(.read, row, longest),
                 Cell(self.recovery(row), .nw),
@@ -48,7 +48,7 @@ extension OutageWords {
         let uncounted =
             self.report.timeline.hasQuorums ? "Time without a quorum counts against no limit. " : ""
         let answerer =
-            self.report.history.subjectRules.knowsServingMember
+            self.report.history.hasEtcdAPI
             ? "every affected member" : "the client of every affected member"
         let catchUp =
             " Catch-up is the time from the end of the fault, or from a member's start in a cluster operation,"

@@ -64,7 +64,7 @@ package struct OutageWords {
 
     /// A leader, with its term if the members report one.
     func leader(_ member: String, term: Int64, isSameTerm: Bool = false) -> String {
-        guard self.report.history.hasTerms else {
+        guard let term = self.report.timeline.terms[term] else {
             return isSameTerm ? "\(member) returned" : member
         }
         return "\(member), \(isSameTerm ? "still " : "")term \(term)"

@@ -42,7 +42,7 @@ enum ReportFacts {
                 Fact(
                     name: "failed requests",
                     value: course.failedRequests.application.text,
-                    note: report.history.subjectRules.knowsClientRetries
+                    note: report.history.subject.hasEtcdRetries
                         ? "of an application with all endpoints" : ""
                 )
             )

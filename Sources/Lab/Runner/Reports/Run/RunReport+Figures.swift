@@ -88,7 +88,7 @@ extension RunReport {
             }
         }
         let application =
-            self.history.subjectRules.knowsClientRetries
+            self.history.subject.hasEtcdRetries
             ? "An application with all endpoints skips those whose connection is down"
             : "The application sends to all members in turn, and repeats no failed request"
         let routing =

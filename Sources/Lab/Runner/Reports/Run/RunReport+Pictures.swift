@@ -102,7 +102,7 @@ extension RunReport {
             \(charts.joined(separator: "\n"))
             <div class="key"><span>Each bar is an operation, from call to return. Outlined bars with a \
             letter are the witness. Pale bars are other operations on the same keys. An unknown \
-            outcome is drawn 20 ms long. Keys and values are in quotes.\(self.history.model.hasRevisions ? revisions : "")</span></div>\
+            outcome is drawn 20 ms long. Keys and values are in quotes.\(self.judgement.model.hasRevisions ? revisions : "")</span></div>\
             \(omitted)
             """
     }
@@ -180,7 +180,7 @@ extension RunReport {
             ]
         }
         let heads = ["Witness", "Operation", "Route", "Called", "Request", "Response", "Term"]
-        let omitted = self.history.hasTerms ? 0 : 1
+        let omitted = self.history.hasEtcdAPI ? 0 : 1
         return Table(heads: heads.dropLast(omitted), rows: rows.map { $0.dropLast(omitted) })
     }
 }

@@ -130,7 +130,7 @@ struct FindingFolder {
         let symptom = Symptom.all(in: report.judgement).first {
             $0.name == self.finding.symptom
         }
-        let knowsReleases = report.history.subjectRules.knowsReleases
+        let knowsReleases = report.history.hasEtcdAPI
         var stores: [String] = []
         for store in report.history.stores() where knowsReleases {
             let name =

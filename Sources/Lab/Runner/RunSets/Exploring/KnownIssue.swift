@@ -32,7 +32,7 @@ package struct KnownIssue: Sendable {
     }
 
     init?(resembling context: ViolationContext) {
-        guard context.history.subjectRules.knowsReleases else { return nil }
+        guard context.history.hasEtcdAPI else { return nil }
         let versions = context.releases
         // Replaced data and users are other causes of wrong data, unless the witness itself shows the cause.
         guard

@@ -7,7 +7,7 @@ extension RunCourse {
     /// The first damage to the files of a store without checksums, after which it may do anything.
     var damageByDesign: Int64? {
         // The files of a service are damaged only on request, in order to see the result.
-        guard self.history.subjectRules.damagesFilesByDefault else { return nil }
+        guard self.history.hasEtcdAPI else { return nil }
         let hasChecksums = self.history.stores().allSatisfy {
             $0.kind?.has(.checksums) == true
         }
@@ -23,7 +23,7 @@ extension RunCourse {
     /// The crashes with a nil pointer or a bad index, which only a change of the member's files excuses.
     var runtimeErrors: [(time: Int64, crash: MemberCrash)] {
         self.history.events(of: MemberCrash.self).filter { time, crash in
-            crash.firstLine?.contains("runtime error") == true && crash.machineError == nil
+            crash.isRuntimeError && crash.machineError == nil
                 && !self.faults.haveDamaged(crash.member, at: time)
                 && !self.faults.contains {
                     $0.requestedStart <= time && $0.resolved.contains(crash.member)
@@ -36,9 +36,8 @@ extension RunCourse {
     /// With the alarm NOSPACE, a cluster still serves reads and deletions.
     private var refusalsForSpace: [(time: Int64, event: AnomalyEvent)] {
         let history = self.history
-        let isForSpace = history.labels.map { $0.contains("database space exceeded") }
         let refused = history.operations.first { operation in
-            isForSpace[Int(operation.error)] && operation.kind == .transaction
+            history.errorKind(of: operation) == .noSpace && operation.kind == .transaction
                 && !(history.steps[operation.success] + history.steps[operation.failure]).contains {
                     if case .put = $0 { true } else { false }
                 }

@@ -59,7 +59,7 @@ package struct Symptom: Sendable {
         // The store is not held to progress that the lab or the machine prevented.
         // A failed command of the cluster file may also have left its work half done.
         let hasFailedCommand =
-            course.history.subjectRules.operatesByCommands
+            !course.history.hasEtcdAPI
             && course.faults.contains { $0.isOperation && $0.outcome != .effective }
         let wasHindered =
             hasFailedCommand || course.faults.contains { $0.isStuck && !$0.isOperation }

@@ -183,7 +183,7 @@ struct ViolationContext {
     var showsFailedTransaction: Bool {
         let failures = self.history.operations.filter {
             $0.outcome == .fail && $0.call <= self.end && self.history.operationClass($0) == .write
-                && self.history.labels[Int($0.error)].contains("required revision")
+                && [.store(.compacted), .store(.futureRevision)].contains(self.history.errorKind(of: $0))
         }
         if self.isKind(.failedTookEffect) {
             return failures.contains { self.witness.map(\.call).contains($0.call) }

@@ -272,7 +272,7 @@ package final class RunSession: Sendable {
             )
             progress.mayLastLonger = self.experiment.isSequential
             progress.hasLeaders = !self.lacks.contains(.leader)
-            progress.hasTerms = self.recorder.inspect(\.hasTerms)
+            progress.hasTerms = self.recorder.inspect(\.subject.hasTerms)
             self.printer.show(progress)
             (before, time) = (counts, now)
         }

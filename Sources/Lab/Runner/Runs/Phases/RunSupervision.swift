@@ -103,12 +103,12 @@ package final class RunSupervision: Sendable {
                 exitCode: 64
             )
         }
-        self.session.board.leads(status.leader, term: Int64(clamping: status.term))
+        self.session.board.leads(status.leader, term: status.reportedTerm ?? 0)
         // A leader that was elected before the run began to listen has no event.
         if !status.leader.isEmpty,
             self.session.recorder.inspect({ $0.events(of: LeaderEvent.self).isEmpty })
         {
-            self.session.recorder.record(LeaderEvent(member: status.leader, term: status.term))
+            self.session.recorder.record(LeaderEvent(member: status.leader, term: status.term, systemTerm: status.systemTerm))
         }
         for service in status.services ?? [] where service.state == .failed {
             throw ControlError(

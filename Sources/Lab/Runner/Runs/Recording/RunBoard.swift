@@ -64,7 +64,7 @@ package final class RunBoard: Sendable {
     package func leads(_ member: String, term: Int64) {
         self.state.withLock {
             $0.leader = member
-            $0.term = max($0.term, term)
+            $0.term = member.isEmpty ? max($0.term, term) : term
         }
     }
 

@@ -58,11 +58,12 @@ actor RunEvents {
             self.components.take(event)
         case .service(let event): self.services.take(event)
         case .leader(let change):
-            self.board.leads(change.member, term: Int64(clamping: change.term))
+            self.board.leads(change.member, term: change.reportedTerm ?? 0)
             self.recorder.record(
                 LeaderEvent(
                     member: change.member,
                     term: change.term,
+                    systemTerm: change.systemTerm,
                     lag: change.lag,
                     mayBeStale: change.mayBeStale ?? false
                 ),
@@ -149,7 +150,7 @@ actor RunEvents {
         let origin = self.recorder.clock.origin
         if status.lacksLeader != true {
             self.recorder.record(
-                LeaderEvent(member: status.leader, term: status.term),
+                LeaderEvent(member: status.leader, term: status.term, systemTerm: status.systemTerm),
                 at: 0
             )
         }

@@ -7,12 +7,12 @@ extension ClientRequest {
     init(_ message: ValueMessage) {
         if message.isTransaction {
             let steps = message.steps.map {
-                JSONText.object([("op", .string($0.verb.rawValue))] + Self.fields(of: $0))
+                JSONText.object([("op", .string($0.verb.name))] + Self.fields(of: $0))
             }
             self.init(name: "txn", fields: [("steps", .array(steps))])
         } else {
             self.init(
-                name: message.steps[0].verb.rawValue,
+                name: message.steps[0].verb.name,
                 fields: Self.fields(of: message.steps[0])
             )
         }
@@ -47,12 +47,12 @@ extension ClientAnswer {
 
     /// The result in an answer with the outcome ok.
     func reply(to message: ValueMessage) throws(ClientProcess.Mishap) -> ValueReply {
-        switch message.steps[0].verb {
-        case .write, .add: return ValueReply()
-        case .append, .readList: return ValueReply(values: try self.lists(for: message.steps))
-        case .cas: return ValueReply(matched: try self.field("matched", "true or false"))
-        case .list: return ValueReply(values: [try self.field("values", "a list of strings")])
-        case .read:
+        if message.isTransaction { return ValueReply(values: try self.lists(for: message.steps)) }
+        switch message.steps[0].verb.result {
+        case .nothing: return ValueReply()
+        case .matched: return ValueReply(matched: try self.field("matched", "true or false"))
+        case .values: return ValueReply(values: [try self.field("values", "a list of strings")])
+        case .value:
             let value: String? = try self.field("value", "a string or null")
             return ValueReply(values: [value.map { [$0] } ?? []])
         }

@@ -20,6 +20,10 @@ package final class ErrorLabels: Sendable {
                 ? word.output.replacing(/\d+/, with: "N") : word.output
         }
         label.replace(/\d+(?:[.:-]\d+)+|[0-9a-f]{12,}/, with: "N")
+        // A client's own words must not pass for one of the lab's reserved errors.
+        if [.notSent, .aborted].contains(ErrorKind(label, isOfEtcdAPI: false)) {
+            label = "\"\(label)\""
+        }
         let pattern = label.replacing(/\d+/, with: "N")
         return self.variants.withLock { [label] variants in
             if variants[pattern, default: []].count < Self.variantsMax {

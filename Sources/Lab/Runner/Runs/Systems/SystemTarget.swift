@@ -166,10 +166,12 @@ struct SystemTarget: LoadTarget {
     }
 
     private func roleProblem() async throws -> String? {
-        let roles = try await self.supervision.client.status().members.compactMap(
-            \.observation?.role
-        )
-        let leaders = roles.count(where: RoleTracker.isLeader)
+        let answers = try await self.supervision.client.status().members.compactMap(\.observation)
+        let claims = answers.filter { $0.role.map(RoleTracker.isLeader) ?? false }
+        if self.system.hasTerms, let claim = claims.first(where: { $0.systemTerm == nil }) {
+            return "the service has terms: true, but the role of \(claim.member) comes without an integer term"
+        }
+        let leaders = claims.count
         guard self.system.hasRoles, leaders != 1 else { return nil }
         return
             "\(leaders == 0 ? "no" : "more than one") member has the role leader, primary or master"

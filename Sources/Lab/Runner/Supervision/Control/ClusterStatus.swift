@@ -40,8 +40,14 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var services: [MemberSnapshot]?
     /// True if the store does not report leaders, terms or Raft indexes; otherwise nil.
     package var lacksLeader: Bool?
-    /// The name of its system, whose members have no terms or revisions; nil for a store.
+    /// The name of its system; nil for a store.
     package var system: String?
+    /// Whether that system declares terms.
+    package var systemHasTerms: Bool?
+    /// The term that its leader reports; `term` only numbers the leaders of a system.
+    package var systemTerm: Int64?
+    /// The members of which that system needs a majority; nil if it declares no quorum.
+    package var systemVoters: [String]?
     /// Whether the members' names resolve in its network; nil if it needs no names.
     package var hasHostNames: Bool?
     /// The network between its zones and its sync time, in words.
@@ -57,10 +63,16 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var hasEtcdAPI: Bool { self.system == nil }
     package var hasRevisions: Bool { self.hasEtcdAPI }
     package var reportsLeader: Bool { self.lacksLeader != true }
-    /// Whether the members report their terms and log indexes.
-    package var hasTerms: Bool { self.hasEtcdAPI && self.reportsLeader }
+    /// Whether the members report the leader that they follow, and their log indexes.
+    package var hasRaftStatus: Bool { self.hasEtcdAPI && self.reportsLeader }
+    package var hasTerms: Bool { self.systemHasTerms ?? self.hasRaftStatus }
     /// Whether it is known to serve with a majority of its voters, and only then.
-    package var hasQuorums: Bool { self.hasTerms }
+    package var hasQuorums: Bool { self.hasRaftStatus || self.systemVoters != nil }
+
+    /// The term to show; nil if the members report none.
+    package var reportedTerm: Int64? {
+        self.hasRaftStatus ? Int64(clamping: self.term) : self.systemTerm
+    }
 
     /// The members' processes, and then the services.
     package var processes: [MemberSnapshot] { self.members.map(\.process) + (self.services ?? []) }

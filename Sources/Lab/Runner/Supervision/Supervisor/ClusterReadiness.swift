@@ -299,8 +299,9 @@ package struct ClusterReadiness: Sendable {
         let hint = remote.map {
             "; \($0.process.member) is running but does not answer at \($0.clientURL), so check the firewalls with tern doctor \(status.name)"
         }
+        let allVote = cluster.hasEtcdAPI && cluster.hasQuorums
         let problem =
-            remote == nil && cluster.hasQuorums && status.members.count - missing.count < quorum
+            remote == nil && allVote && status.members.count - missing.count < quorum
             ? "cluster \(status.name) has no quorum" : "not all members are ready"
         return ControlError(
             "\(problem) after \(limit.components.seconds) s: no linearizable read through \(names)"

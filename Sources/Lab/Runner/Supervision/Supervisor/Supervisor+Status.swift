@@ -106,7 +106,7 @@ extension Supervisor {
                     isLeader: leader == snapshot.member,
                     isForeign: foreign?.isReachable == true,
                     lag: own.flatMap {
-                        $0.isReachable && cluster.hasQuorums
+                        $0.isReachable && cluster.hasEtcdAPI && cluster.hasQuorums
                             ? furthest - $0.appliedIndex : nil
                     },
                     logPath: (try? await self.host.logPath(of: snapshot.member)) ?? "",
@@ -120,6 +120,8 @@ extension Supervisor {
             )
         }
         let services = await self.roster.launchers.services.snapshots()
+        let seen = self.observer.leader
+        let declaresQuorum = cluster.system?.hasMajorityQuorum ?? false
         return ClusterStatus(
             name: cluster.name,
             directory: self.directory.path,
@@ -146,6 +148,9 @@ extension Supervisor {
             services: services.isEmpty ? nil : services,
             lacksLeader: cluster.lacks.contains(.leader) ? true : nil,
             system: cluster.system?.name,
+            systemHasTerms: cluster.system?.hasTerms,
+            systemTerm: (seen.member, seen.term) == (leader, term) ? seen.systemTerm : nil,
+            systemVoters: declaresQuorum ? cluster.replicas.map(\.name) : nil,
             hasHostNames: cluster.needsHostNames ? HostNames.areAvailable : nil,
             conditions: cluster.conditionsText,
             progress: await self.roster.progress,

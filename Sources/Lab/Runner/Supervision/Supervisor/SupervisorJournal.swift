@@ -51,7 +51,7 @@ extension SupervisorEvent {
             return (event.member, "\(event.member) \(event.kind.rawValue)\(pid)\(detail)")
         case .leader(let change):
             let leader = change.member.isEmpty ? "no leader" : "\(change.member) is the leader"
-            return (change.member, "\(leader) in term \(change.term)")
+            return (change.member, leader + (change.reportedTerm.map { " in term \($0)" } ?? ""))
         case .caughtUp(let catchUp): return (catchUp.member, "\(catchUp.member) caught up")
         case .roster(let cluster, _):
             return ("", "members: \(cluster.members.map(\.name).joined(separator: ", "))")

@@ -140,57 +140,59 @@ struct CheckCommand: AsyncParsableCommand {
     private func checkFile() async throws {
         switch self.format {
         case .tern: try self.judge()
-        case .jepsen: try await self.checkJepsen()
+        case .jepsen: try self.judge(imported: await ImportedFile(path: self.file).jepsen())
         case .porcupineKeyValue:
-            try self.search(await ImportedFile(path: self.file).porcupineKeyValue())
+            try self.judge(imported: await ImportedFile(path: self.file).porcupineKeyValue())
         }
     }
 
-    private func checkJepsen() async throws {
-        let content = try await ImportedFile(path: self.file).jepsen()
-        switch content.history {
-        case .registers(var history):
-            if let initial = self.initial { history.start(from: initial) }
-            try self.search(history)
-        case .transactions(let history):
-            try self.refuseInitial()
-            guard !self.linearizable else {
-                throw UnusableFile(
-                    "\(self.file) has transactions. Use --isolation in place of --linearizable."
-                )
-            }
-            let level = try self.level(hasRealTime: content.hasRealTime)
-            try self.show(
-                ImportedVerdict(
-                    transactions: history,
-                    level: level,
-                    hasRealTime: content.hasRealTime
-                )
+    private func judge(imported history: History) throws {
+        var history = history
+        let hasRegisters = !history.model.countsLostWrites
+        guard !hasRegisters || !history.operations.isEmpty else {
+            let advice = self.format == .jepsen ? ", or give the test's history.edn" : ""
+            throw UnusableFile(
+                "\(self.file) contains no operations in \(self.format.rawValue) format. Check --format\(advice)."
             )
-        case .unanswered(let count): try self.show(ImportedVerdict(unanswered: count))
-        case .sets(let history):
+        }
+        if let initial = self.initial {
+            guard hasRegisters else {
+                throw UnusableFile("\(self.file) has no registers. Remove --initial.")
+            }
+            history.start(from: initial)
+        }
+        let judgement = Judgement(of: history, held: try self.expectations(forImported: history))
+        guard let verdict = judgement.imported else {
+            preconditionFailure("\(judgement.model) has no summary for an imported history")
+        }
+        print(self.options.output == .json ? verdict.json : Screen.output.prose(verdict.text))
+        throw ExitCode(judgement.status.exitCode)
+    }
+
+    private func expectations(forImported history: History) throws -> Expectations {
+        var expectations = Expectations(forImported: history)
+        guard history.model.hasTransactions else {
             try self.refuseIsolation()
-            try self.refuseInitial()
-            try self.show(ImportedVerdict(sets: history, isLinearizable: self.linearizable))
+            if self.linearizable { expectations.linearizable = true }
+            return expectations
         }
-    }
-
-    private func level(hasRealTime: Bool) throws -> IsolationLevel {
-        if hasRealTime { return self.isolation ?? .strict }
-        let limit = "\(self.file) has no invocations, so strict serializability cannot be checked."
-        guard self.isolation != .strict else {
-            throw UnusableFile("\(limit) Use --isolation serializable.")
+        guard !self.linearizable else {
+            throw UnusableFile(
+                "\(self.file) has transactions. Use --isolation in place of --linearizable."
+            )
         }
-        note("warning: \(limit) All its transactions count as concurrent.")
-        return self.isolation ?? .serializable
+        if let source = history.imported, !source.hasRealTime {
+            let limit = "\(self.file) has no invocations, so strict serializability cannot be checked."
+            guard self.isolation != .strict else {
+                throw UnusableFile("\(limit) Use --isolation serializable.")
+            }
+            note("warning: \(limit) All its transactions count as concurrent.")
+        }
+        if let level = self.isolation { expectations.isolation = level }
+        return expectations
     }
 
-    private func refuseInitial() throws {
-        guard self.initial != nil else { return }
-        throw UnusableFile("\(self.file) has no registers. Remove --initial.")
-    }
-
-    /// Histories with revisions: the judge of runs.
+    /// Checks a history in the lab's own format.
     private func judge() throws {
         var record = try Self.record(self.file)
         if self.serializableReadsMayBeStale {
@@ -206,26 +208,6 @@ struct CheckCommand: AsyncParsableCommand {
     private func refuseIsolation() throws {
         guard self.isolation != nil else { return }
         throw UnusableFile("\(self.file) has no list-append transactions. Remove --isolation.")
-    }
-
-    private func show(_ verdict: ImportedVerdict) throws {
-        print(self.options.output == .json ? verdict.json : Screen.output.prose(verdict.text))
-        throw ExitCode(verdict.outcome.verdict.exitCode)
-    }
-
-    /// Checks registers without revisions.
-    private func search(_ history: ValueHistory) throws {
-        guard !history.operations.isEmpty else {
-            let advice = self.format == .jepsen ? ", or give the test's history.edn" : ""
-            throw UnusableFile(
-                "\(self.file) contains no operations in \(self.format.rawValue) format. Check --format\(advice)."
-            )
-        }
-        try self.refuseIsolation()
-        let verdict = LinearizabilitySearch().check(history)
-        let words = SearchVerdictText(history: history, verdict: verdict)
-        print(self.options.output == .json ? words.json : Screen.output.prose(words.text))
-        throw ExitCode(words.exitCode)
     }
 
     /// Reads a history file, or what a run's directory has.

@@ -8,7 +8,7 @@ extension ImportedFile {
     private static let porcupineBytesMax = 256 << 20
 
     /// Reads a file of Jepsen's, or the history in a test's directory.
-    func jepsen() async throws -> JepsenReader.Content {
+    func jepsen() async throws -> History {
         if Files.isDirectory(self.path) {
             guard let file = Self.ofJepsenTest(in: self.path) else {
                 throw UnusableFile(
@@ -21,15 +21,15 @@ extension ImportedFile {
         var reader = JepsenReader()
         do {
             try await self.read { try reader.feed($0) }
-            let content = try reader.finish()
-            if let warning = content.warning { note("warning: \(self.path), \(warning)") }
-            return content
+            let history = try reader.finish()
+            if let warning = history.imported?.warning { note("warning: \(self.path), \(warning)") }
+            return history
         } catch let error as ImportError {
             throw self.refusal(error, format: .jepsen)
         }
     }
 
-    func porcupineKeyValue() async throws -> ValueHistory {
+    func porcupineKeyValue() async throws -> History {
         var bytes: [UInt8] = []
         try await self.read { piece in
             guard bytes.count + piece.count <= Self.porcupineBytesMax else {
@@ -42,7 +42,7 @@ extension ImportedFile {
         // An editor may have saved it again; what is no text is for the format's reader to refuse.
         let saved = (try? SavedText.decode(bytes)).map { Array($0.utf8) }
         do {
-            return try ValueHistory.porcupineKeyValue(saved ?? bytes)
+            return try PorcupineReader.read(saved ?? bytes)
         } catch {
             throw self.refusal(error, format: .porcupineKeyValue)
         }

@@ -26,42 +26,19 @@ import Verdicts
         }
     }
 
-    private static func exitCode(of history: ValueHistory) -> Int32 {
-        SearchVerdictText(history: history, verdict: LinearizabilitySearch().check(history))
-            .exitCode
-    }
-
-    private static func exitCode(ofJepsen text: String, _ options: Expectations) throws -> Int32 {
-        let verdict: ImportedVerdict
-        switch try JepsenHistory(Array(text.utf8)) {
-        case .registers(var history):
-            history.start(from: "nil")
-            return Self.exitCode(of: history)
-        case .sets(let history):
-            verdict = ImportedVerdict(sets: history, isLinearizable: options.linearizable)
-        case .transactions(let history):
-            verdict = ImportedVerdict(transactions: history, level: options.isolation ?? .strict)
-        case .unanswered(let count): verdict = ImportedVerdict(unanswered: count)
-        }
-        return verdict.outcome.verdict.exitCode
-    }
-
     private static func exitCodes(
         of planted: PlantedHistory,
         _ options: Expectations
     ) throws -> [String: Int32] {
         var writer = HistoryWriter()
         writer.write(planted.run)
-        var codes = try ["run": planted.run, "file": HistoryReader.read(writer.buffer)].mapValues {
-            Judgement(of: $0, held: options).status.exitCode
-        }
+        var histories = try ["run": planted.run, "file": HistoryReader.read(writer.buffer)]
         for (name, text) in ["EDN": planted.edn, "JSON": planted.json, "log": planted.log] {
-            codes[name] = try text.map { try Self.exitCode(ofJepsen: $0, options) }
+            histories[name] = try text.map { try JepsenReader.read(Array($0.utf8)) }
+            histories[name]?.start(from: "nil")
         }
-        if let text = planted.porcupine {
-            codes["Porcupine"] = Self.exitCode(of: try .porcupineKeyValue(Array(text.utf8)))
-        }
-        return codes
+        histories["Porcupine"] = try planted.porcupine.map { try PorcupineReader.read(Array($0.utf8)) }
+        return histories.mapValues { Judgement(of: $0, held: options).status.exitCode }
     }
 
     @Test(arguments: PlantedHistory.Model.allCases)

@@ -88,7 +88,7 @@ extension PlantedHistory {
         }
     }
 
-    private func verb(of step: Step) -> ValueStep.Verb {
+    private func verb(of step: Step) -> Verb {
         switch self.model {
         case .register where step.expected != nil: .cas
         case .register: step.value == nil ? .read : .write
@@ -100,7 +100,7 @@ extension PlantedHistory {
     private func function(of record: Record) -> String {
         if self.model == .append { return "txn" }
         let step = record.request.steps[0]
-        return step.value == nil ? "read" : self.verb(of: step).rawValue
+        return step.value == nil ? "read" : self.verb(of: step).name
     }
 
     private func value(of record: Record) -> String {

@@ -14,8 +14,6 @@ public struct SearchWitness: Hashable, Sendable {
     public var key: Symbol
     /// An operation that no order can place, as a position in `ValueHistory.operations`.
     public var blocked: Int
-    /// The positions of the operations that contradict it, if they are known; ascending.
-    public var others: [Int] = []
 }
 
 /// Decides linearizability by search, for histories whose answers carry no revisions.
@@ -40,18 +38,31 @@ public struct LinearizabilitySearch: Sendable {
         self.statesMax = statesMax
     }
 
-    /// Searches all keys in turns, and stops at the first that has no legal order.
-    ///
-    /// A round takes twice the steps of the one before: no key costs more than about four times what the
-    /// easiest illegal one takes, times the number of keys, whatever the others would have taken.
+    /// A key that is not shown to be linearizable.
+    typealias Failure = (search: RegisterSearch, result: RegisterSearch.Result)
+
     public func check(_ history: ValueHistory) -> SearchVerdict {
-        // A witness has positions, and a file's own numbers need not be unique.
+        // A witness has positions.
         var history = history
         for position in history.operations.indices {
             history.operations[position].source = position
         }
-        var searches = self.searches(of: history)
-        var undecided: SearchVerdict?
+        guard let (search, result) = self.failure(among: self.searches(of: history)) else {
+            return .linearizable
+        }
+        if case .undecided(let states) = result { return .undecided(key: search.key, states: states) }
+        return .notLinearizable(SearchWitness(key: search.key, blocked: result.evidence[0].source))
+    }
+
+    /// Searches all keys in turns, and stops at the first that has no legal order.
+    ///
+    /// Without one, it returns the first undecided key, if any.
+    ///
+    /// A round takes twice the steps of the one before: no key costs more than about four times what the
+    /// easiest illegal one takes, times the number of keys, whatever the others would have taken.
+    func failure(among searches: [RegisterSearch]) -> Failure? {
+        var searches = searches
+        var undecided: Failure?
         var steps = Self.stepsFirst
         var remembered = 0
         while !searches.isEmpty {
@@ -61,29 +72,21 @@ public struct LinearizabilitySearch: Sendable {
                     open.append(index)
                     continue
                 }
-                let key = searches[index].history.operations[0].key
                 remembered -= searches[index].statesSeen
                 switch searches[index].advance(by: steps) {
                 case nil:
                     remembered += searches[index].statesSeen
                     open.append(index)
                 case .linearizable: break
-                case .blocked(let operation):
-                    return .notLinearizable(SearchWitness(key: key, blocked: operation.source))
-                case .contradiction(let contradiction):
-                    let sources = contradiction.operations.map(\.source)
-                    let others = Set(sources).subtracting([sources[0]]).sorted()
-                    return .notLinearizable(
-                        SearchWitness(key: key, blocked: sources[0], others: others)
-                    )
                 case .undecided(let states):
-                    undecided = undecided ?? .undecided(key: key, states: states)
+                    undecided = undecided ?? (searches[index], .undecided(states: states))
+                case let rejection?: return (searches[index], rejection)
                 }
             }
             searches = open.map { searches[$0] }
             steps = min(2 * steps, Int.max / 2)
         }
-        return undecided ?? .linearizable
+        return undecided
     }
 
     /// A search for each key, in order of their first appearance.

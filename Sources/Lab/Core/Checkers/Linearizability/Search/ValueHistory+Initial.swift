@@ -1,12 +1,9 @@
 import Histories
 
 extension ValueHistory {
-    /// Another initial value of all keys from which the search finds no violation; nil if the true one is known.
-    func initialValue(excusing verdict: SearchVerdict) -> Symbol? {
-        guard self.isInitialAssumed, case .notLinearizable(let witness) = verdict else {
-            return nil
-        }
-        let operations = self.operations.filter { $0.key == witness.key }
+    /// Another initial value of all keys from which the search finds no violation, after one on this key.
+    func initialValue(excusing key: Symbol) -> Symbol? {
+        let operations = self.operations.filter { $0.key == key }
         // The operation that takes effect first was called before any had returned.
         let firstReturn = operations.map(\.ret).min() ?? .max
         var candidates: Set<Symbol> = []

@@ -3,11 +3,9 @@
 /// It has one register, which starts as nil. A value is any text, and a compare-and-set that fails
 /// without an error has found another value.
 struct EarlyEtcdLog {
-    private var history = ValueHistory()
+    private var history = History(importing: "register")
     /// The position of each process's open operation.
     private var open: [Int64: Int] = [:]
-    /// The operations that surely did nothing.
-    private var dropped: Set<Int> = []
     private let register: Symbol
 
     init() { self.register = self.history.symbols.intern("register") }
@@ -34,22 +32,15 @@ struct EarlyEtcdLog {
 
     /// Whether nil or a written value starts with these bytes, and is longer.
     func hasValue(extending start: ArraySlice<UInt8>) -> Bool {
-        var values = ["nil"]
-        for operation in self.history.operations {
-            switch operation.action {
-            case .write(let value), .compareAndSet(_, let value, _):
-                if value != .writtenNil { values.append(self.history.symbols.text(of: value)) }
-            default: break
-            }
-        }
+        let written = self.history.valueColumns.steps.compactMap(\.value)
+        let values = ["nil"] + written.map(self.history.symbols.text)
         return values.contains { $0.utf8.count > start.count && $0.utf8.starts(with: start) }
     }
 
     /// Nil if the log had no such lines.
-    mutating func finish() -> ValueHistory? {
+    mutating func finish() -> History? {
         guard self.count > 0 else { return nil }
-        self.history.removeUnanswered(alsoDropping: self.dropped)
-        self.history.resolveWritesOfNil()
+        self.history.imported?.positionNoun = "line"
         return self.history
     }
 
@@ -75,42 +66,31 @@ struct EarlyEtcdLog {
         guard self.open.updateValue(self.count, forKey: process) == nil else {
             throw .content(line: line, problem: "process \(process) already has an open call")
         }
-        let action = try self.action(parts.function, value: value, line: line)
-        self.history.operations.append(
-            ValueOperation(
-                source: line,
-                process: process,
-                key: self.register,
-                action: action,
-                call: Int64(line),
-                ret: .max
-            )
-        )
+        let step = try self.step(parts.function, value: value, line: line)
+        self.history.invoke(step, process: process, at: Int64(line))
     }
 
-    private mutating func action(
+    private mutating func step(
         _ function: EDNName,
         value: [UInt8],
         line: Int
-    ) throws(ImportError) -> ValueAction {
+    ) throws(ImportError) -> ValueStep {
         switch JepsenCall.Function(function) {
         case .read:
             if value.first == UInt8(ascii: "["), value.contains(UInt8(ascii: " ")) {
                 throw .content(line: line, problem: JepsenKeys.mixedForms)
             }
-            return .read(nil)
-        case .write: return .write(self.symbol(value, value.indices) ?? .writtenNil)
+            return ValueStep(.read, key: self.register)
+        case .write: return ValueStep(.write, key: self.register, value: self.symbol(value, value.indices))
         case .cas:
             let pair = value.drop { $0 == UInt8(ascii: "[") }.prefix { $0 != UInt8(ascii: "]") }
                 .split(separator: UInt8(ascii: " "))
             guard pair.count == 2 else {
                 throw .content(line: line, problem: "a cas needs [old new]")
             }
-            return .compareAndSet(
-                expected: self.symbol(value, pair[0].indices),
-                new: self.symbol(value, pair[1].indices) ?? .writtenNil,
-                answer: .unknown
-            )
+            let expected = self.symbol(value, pair[0].indices)
+            let new = self.symbol(value, pair[1].indices)
+            return ValueStep(.cas, key: self.register, value: new, expected: expected)
         case .txn, .add, nil:
             throw .content(line: line, problem: "a register has only read, write and cas")
         }
@@ -125,23 +105,16 @@ struct EarlyEtcdLog {
         guard let position = self.open.removeValue(forKey: process) else {
             throw .content(line: line, problem: "process \(process) has no open call")
         }
-        switch (self.history.operations[position].action, outcome) {
-        case (_, .info): return
-        case (.read, .ok):
-            self.history.operations[position].action = .read(self.symbol(value, value.indices))
-        case (.compareAndSet, .fail) where value.dropLast().contains(UInt8(ascii: "]")):
-            // An error follows the pair, so the comparison may never have happened.
-            self.dropped.insert(position)
-        case (.compareAndSet(let expected, let new, _), _):
-            self.history.operations[position].action = .compareAndSet(
-                expected: expected,
-                new: new,
-                answer: outcome == .ok ? .matched : .mismatched
-            )
-        case (_, .fail): self.dropped.insert(position)
-        default: break
+        let verb = self.history.onlyStep(of: position).verb
+        // If an error follows the pair, the comparison may never have happened.
+        let hasError = value.dropLast().contains(UInt8(ascii: "]"))
+        let isMismatch = verb == .cas && outcome == .fail && !hasError
+        guard outcome == .ok || isMismatch else {
+            return self.history.complete(position, outcome: outcome, error: 0, at: Int64(line))
         }
-        self.history.operations[position].ret = Int64(line)
+        var answer = ValueAnswer(matched: !isMismatch)
+        if verb == .read { answer = ValueAnswer(read: self.symbol(value, value.indices)) }
+        self.history.complete(position, with: answer, at: Int64(line))
     }
 
     private mutating func symbol(_ bytes: [UInt8], _ range: Range<Int>) -> Symbol? {

@@ -1,7 +1,8 @@
 /// Matches each completion with the open invocation of its process, and passes both to the model.
 struct JepsenBuilder {
     private let limits: ImportLimits
-    private var models: JepsenModelChoice
+    private var models = JepsenModelChoice()
+    private let positionNoun: String
     private var open: [Int32: JepsenCall] = [:]
     private var lastIndex: Int64 = -1
     private var values = 0
@@ -11,7 +12,7 @@ struct JepsenBuilder {
 
     init(limits: ImportLimits, positionNoun: String) {
         self.limits = limits
-        self.models = JepsenModelChoice(positionNoun: positionNoun)
+        self.positionNoun = positionNoun
     }
 
     mutating func take(_ record: JepsenRecord) throws(ImportError) {
@@ -35,16 +36,16 @@ struct JepsenBuilder {
         try self.limits.check(operations: self.operations, values: self.values, line: record.line)
     }
 
-    mutating func finish() throws(ImportError) -> JepsenReader.Content {
-        var content = try self.models.finish()
-        if self.missingInvocation != nil, case .transactions(var history) = content.history {
+    mutating func finish() throws(ImportError) -> History {
+        var history = try self.models.finish()
+        history.imported?.positionNoun = self.positionNoun
+        if self.missingInvocation != nil {
             for id in history.operations.indices where history.operations[id].outcome != .info {
                 history.operations[id].ret = self.lastIndex + 1
             }
-            content.history = .transactions(history)
-            content.hasRealTime = false
+            history.imported?.hasRealTime = false
         }
-        return content
+        return history
     }
 
     private mutating func invoke(

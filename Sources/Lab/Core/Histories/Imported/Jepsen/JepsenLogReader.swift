@@ -37,10 +37,10 @@ struct JepsenLogReader {
     }
 
     /// Nil if no line had a record.
-    mutating func finish() throws(ImportError) -> JepsenReader.Content? {
+    mutating func finish() throws(ImportError) -> History? {
         try self.read(self.tree.bytes.indices)
         try self.checkLastLineIsWhole()
-        if let history = self.early?.finish() { return .init(history: .registers(history)) }
+        if let history = self.early?.finish() { return history }
         if let error = self.builderError { throw error }
         return self.builder.operations == 0 ? nil : try self.builder.finish()
     }

@@ -9,7 +9,7 @@ protocol JepsenModel {
         at index: Int64
     ) throws(ImportError)
 
-    mutating func finish() -> JepsenReader.Content
+    mutating func finish() -> History
 }
 
 /// An invocation without its value.

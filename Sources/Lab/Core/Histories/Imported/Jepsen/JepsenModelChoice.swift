@@ -13,12 +13,9 @@ struct JepsenModelChoice {
 
     private var isChosen: Bool { self.candidates.count == 1 }
 
-    init(positionNoun: String) {
+    init() {
         self.candidates = [
-            Candidate(
-                model: JepsenRegisters(positionNoun: positionNoun),
-                functions: [.write, .cas]
-            ),
+            Candidate(model: JepsenRegisters(), functions: [.write, .cas]),
             Candidate(model: JepsenSets(), functions: [.add]),
             Candidate(model: JepsenTransactions(), functions: [.txn]),
         ]
@@ -45,7 +42,7 @@ struct JepsenModelChoice {
         }
     }
 
-    mutating func finish() throws(ImportError) -> JepsenReader.Content {
+    mutating func finish() throws(ImportError) -> History {
         if let error = self.candidates[0].error { throw error }
         return self.candidates[0].model.finish()
     }

@@ -1,15 +1,11 @@
 /// Reads a file of Jepsen's in pieces of any size, in one pass.
 ///
 /// The file is EDN or JSON if it starts with a record of a history, and otherwise a log.
+///
+///     {:type :ok, :process 3, :f :txn,   :value [[:append 5 1] [:r 6 [1 2]]]}
+///     {:type :ok, :process 3, :f :cas,   :value [1 2]}       with independent keys [KEY [1 2]]
+///     {:type :ok, :process 3, :f :read,  :value #{1 2}}      with independent keys [KEY #{1 2}]
 package struct JepsenReader {
-    package struct Content {
-        package var history: JepsenHistory
-        /// False for a file of completions only, whose transactions all count as concurrent.
-        package var hasRealTime = true
-        /// A sentence about a difference in the file that the history does not keep.
-        package var warning: String?
-    }
-
     /// A size for the pieces that fits the processor's cache.
     package static let pieceBytes = 1 << 16
 
@@ -29,13 +25,21 @@ package struct JepsenReader {
         self.builder = JepsenBuilder(limits: limits, positionNoun: "index")
     }
 
+    package static func read(_ bytes: [UInt8]) throws(ImportError) -> History {
+        var reader = JepsenReader()
+        for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) {
+            try reader.feed(Array(bytes[start...].prefix(Self.pieceBytes)))
+        }
+        return try reader.finish()
+    }
+
     package mutating func feed(_ piece: [UInt8]) throws(ImportError) {
         try self.read(piece, isAtEnd: false)
     }
 
-    package mutating func finish() throws(ImportError) -> Content {
+    package mutating func finish() throws(ImportError) -> History {
         try self.read([], isAtEnd: true)
-        if let content = try self.log?.finish() { return content }
+        if let history = try self.log?.finish() { return history }
         if let error = self.firstError { throw error }
         return try self.builder.finish()
     }

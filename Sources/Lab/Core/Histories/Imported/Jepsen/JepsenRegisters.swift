@@ -1,27 +1,12 @@
 /// Jepsen's reads, writes and compare-and-sets of registers.
 struct JepsenRegisters: JepsenModel {
-    private var history = ValueHistory()
+    private var history = History(importing: "register")
     private var symbols = JepsenSymbols()
     private var keys = JepsenKeys(onlyKey: "register")
-    private var failed: Set<OperationID> = []
-
-    init(positionNoun: String) {
-        self.history.positionNoun = positionNoun
-        self.history.isInitialAssumed = true
-    }
 
     mutating func invoke(_ call: JepsenCall, _ record: JepsenRecord) throws(ImportError) {
-        let (key, action) = try self.request(of: call, record)
-        self.history.operations.append(
-            ValueOperation(
-                source: Int(call.index),
-                process: Int64(call.process),
-                key: key,
-                action: action,
-                call: call.index,
-                ret: .max
-            )
-        )
+        let step = try self.step(of: call, record)
+        self.history.invoke(step, process: Int64(call.process), at: call.index)
     }
 
     mutating func complete(
@@ -31,52 +16,44 @@ struct JepsenRegisters: JepsenModel {
         at index: Int64
     ) throws(ImportError) {
         // A failed compare-and-set may have had any error, so it says nothing about the value.
-        if outcome == .fail { self.failed.insert(call.id) }
-        guard outcome == .ok else { return }
-        var operation = self.history.operations[call.id]
+        guard outcome == .ok else {
+            return self.history.complete(call.id, outcome: outcome, error: 0, at: index)
+        }
+        let step = self.history.onlyStep(of: call.id)
+        var answer = ValueAnswer()
         if call.function == .read {
-            let result = try self.keys.result(record, of: call, key: operation.key, &self.symbols)
-            operation.action = .read(try self.symbols.optional(result, in: record))
-        } else if record.tree.kind(record.value) != .null {
-            guard let repeated = try? self.request(of: call, record),
-                repeated == (operation.key, operation.action)
-            else { throw call.differs(from: record) }
+            let result = try self.keys.result(record, of: call, key: step.key, &self.symbols)
+            answer = ValueAnswer(read: try self.symbols.optional(result, in: record))
+        } else if record.tree.kind(record.value) != .null, (try? self.step(of: call, record)) != step {
+            throw call.differs(from: record)
         }
-        if case .compareAndSet(let expected, let new, _) = operation.action {
-            operation.action = .compareAndSet(expected: expected, new: new, answer: .matched)
-        }
-        operation.ret = index
-        self.history.operations[call.id] = operation
+        self.history.complete(call.id, with: answer, at: index)
     }
 
-    mutating func finish() -> JepsenReader.Content {
-        let count = self.history.operations.count
-        if count > 0, self.history.operations.allSatisfy({ $0.ret == .max }) {
-            return .init(history: .unanswered(count))
-        }
+    mutating func finish() -> History {
         self.history.symbols = self.symbols.table
-        self.history.removeUnanswered(alsoDropping: self.failed)
-        self.history.resolveWritesOfNil()
-        return .init(history: .registers(self.history), warning: self.symbols.warning)
+        self.history.imported?.isInitialAssumed = true
+        self.history.imported?.warning = self.symbols.warning
+        return self.history
     }
 
-    private mutating func request(
+    private mutating func step(
         of call: JepsenCall,
         _ record: JepsenRecord
-    ) throws(ImportError) -> (key: Symbol, action: ValueAction) {
+    ) throws(ImportError) -> ValueStep {
         let (key, value) = try self.keys.split(record, of: call, &self.symbols)
         switch call.function {
-        case .read: return (key, .read(nil))
+        case .read: return ValueStep(.read, key: key)
         case .write:
             guard value != EDNTree.missing else { throw record.error("a write needs a value") }
-            return (key, .write(try self.symbols.optional(value, in: record) ?? .writtenNil))
+            return ValueStep(.write, key: key, value: try self.symbols.optional(value, in: record))
         case .cas:
             guard let pair = record.tree.pair(value) else {
                 throw record.error("a cas needs [old new]")
             }
             let expected = try self.symbols.optional(pair.first, in: record)
-            let new = try self.symbols.optional(pair.second, in: record) ?? .writtenNil
-            return (key, .compareAndSet(expected: expected, new: new, answer: .unknown))
+            let new = try self.symbols.optional(pair.second, in: record)
+            return ValueStep(.cas, key: key, value: new, expected: expected)
         case .txn, .add: throw call.misplaced(among: "registers")
         }
     }

@@ -3,7 +3,7 @@ struct JepsenSets: JepsenModel {
     /// A retry may add an element again, but only a counter adds it more often.
     private static let addsMax = 10
 
-    private var history = History()
+    private var history = History(importing: "set")
     private var symbols = JepsenSymbols()
     private var keys = JepsenKeys(onlyKey: "set")
     /// The number of acknowledged adds of each element.
@@ -11,13 +11,7 @@ struct JepsenSets: JepsenModel {
 
     mutating func invoke(_ call: JepsenCall, _ record: JepsenRecord) throws(ImportError) {
         let step = try self.step(of: call, record)
-        _ = self.history.invoke(
-            process: call.process,
-            member: -1,
-            label: 0,
-            steps: [step],
-            at: call.index
-        )
+        self.history.invoke(step, process: Int64(call.process), at: call.index)
     }
 
     mutating func complete(
@@ -26,10 +20,10 @@ struct JepsenSets: JepsenModel {
         outcome: Outcome,
         at index: Int64
     ) throws(ImportError) {
-        let operation = self.history.operations[call.id]
-        guard outcome == .ok, let step = self.history.valueSteps(of: operation).first else {
+        guard outcome == .ok else {
             return self.history.complete(call.id, outcome: outcome, error: 0, at: index)
         }
+        let step = self.history.onlyStep(of: call.id)
         var elements: [Symbol] = []
         if call.function == .read {
             let result = try self.keys.result(record, of: call, key: step.key, &self.symbols)
@@ -48,10 +42,10 @@ struct JepsenSets: JepsenModel {
         self.history.complete(call.id, with: ValueAnswer(values: [elements]), at: index)
     }
 
-    mutating func finish() -> JepsenReader.Content {
+    mutating func finish() -> History {
         self.history.symbols = self.symbols.table
-        self.history.timesAreIndexes = true
-        return .init(history: .sets(self.history), warning: self.symbols.warning)
+        self.history.imported?.warning = self.symbols.warning
+        return self.history
     }
 
     private mutating func step(

@@ -3,7 +3,7 @@ struct JepsenTransactions: JepsenModel {
     private static let form =
         "a transaction must be a list of [append key element] and [r key list]"
 
-    private var history = History()
+    private var history = History(importing: "append")
     /// Filled directly, which saves the arrays of a `ValueAnswer` for each transaction.
     private var columns = ValueColumns()
     private var symbols = JepsenSymbols()
@@ -52,14 +52,14 @@ struct JepsenTransactions: JepsenModel {
         guard rest.isEmpty else { throw Self.mismatch(call, record) }
     }
 
-    mutating func finish() -> JepsenReader.Content {
+    mutating func finish() -> History {
         let calls = self.columns.calls
         self.history.operations.removeAll { calls[Int($0.argument)].range.isEmpty }
         self.columns.hasTransactions = !self.columns.steps.isEmpty
         self.history.valueColumns = self.columns
         self.history.symbols = self.symbols.table
-        self.history.timesAreIndexes = true
-        return .init(history: .transactions(self.history), warning: self.symbols.warning)
+        self.history.imported?.warning = self.symbols.warning
+        return self.history
     }
 
     private static func items(of record: JepsenRecord) throws(ImportError) -> Range<EDNTree.Value> {

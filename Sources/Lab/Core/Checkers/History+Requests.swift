@@ -1,25 +1,12 @@
 package import Histories
 
-/// The errors of etcd's API that describe the store's state.
-///
-/// Their texts are part of the API: etcd's own client recognizes errors by them.
-package enum StoreError: String, CaseIterable, Sendable {
-    case compacted = "required revision has been compacted"
-    case futureRevision = "required revision is a future revision"
-    case leaseNotFound = "requested lease not found"
-    case leaseExists = "lease already exists"
-    case notLeader = "election: not leader"
-    case noLeader = "election: no leader"
-}
-
 extension History {
     /// The requests that failed with such an error, in order of invocation.
     var rejections: [(id: OperationID, error: StoreError)] {
-        let errors = self.labels.map { text in
-            StoreError.allCases.first { text.contains($0.rawValue) }
-        }
-        return self.operations.enumerated().compactMap { id, operation in
-            operation.outcome == .fail ? errors[Int(operation.error)].map { (id, $0) } : nil
+        self.operations.enumerated().compactMap { id, operation in
+            guard operation.outcome == .fail, case .store(let error) = self.errorKind(of: operation)
+            else { return nil }
+            return (id, error)
         }
     }
 

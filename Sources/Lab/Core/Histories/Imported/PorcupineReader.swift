@@ -4,11 +4,12 @@
 ///
 /// Functions are `get`, `put` and `append`; keys start as the empty string. The order of the lines
 /// is the only clock.
-extension ValueHistory {
+package enum PorcupineReader {
     /// Reads a whole history; throws the first line that makes no sense.
-    public static func porcupineKeyValue(_ text: [UInt8]) throws(ImportError) -> ValueHistory {
-        var history = ValueHistory()
-        history.initial = history.symbols.intern("")
+    package static func read(_ text: [UInt8]) throws(ImportError) -> History {
+        var history = History(importing: "register")
+        history.imported?.positionNoun = "line"
+        history.start(from: "")
         var open: [Int64: Int] = [:]
         var number = 0
         for line in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
@@ -18,49 +19,39 @@ extension ValueHistory {
             let process = try fields.integer(":process")
             switch try fields.text(":type") {
             case ":invoke":
-                open[process] = history.operations.count
-                try history.appendPorcupine(fields, process: process, line: number)
+                let step = try Self.step(fields, line: number, symbols: &history.symbols)
+                open[process] = history.invoke(step, process: process, at: Int64(number))
             case ":ok":
                 guard let position = open.removeValue(forKey: process) else {
                     throw ImportError(line: number, problem: "process \(process) has no open call")
                 }
-                history.operations[position].ret = Int64(number)
-                if case .read = history.operations[position].action {
-                    let answer = history.symbols.intern(try fields.text(":value"))
-                    history.operations[position].action = .read(answer)
+                var answer = ValueAnswer()
+                if history.onlyStep(of: position).verb == .read {
+                    answer = ValueAnswer(read: history.symbols.intern(try fields.text(":value")))
                 }
+                history.complete(position, with: answer, at: Int64(number))
             case let type:
                 throw ImportError(line: number, problem: "unknown type \(type)")
             }
         }
-        history.removeUnanswered(alsoDropping: [])
         return history
     }
 
-    private mutating func appendPorcupine(
+    private static func step(
         _ fields: EDNFields,
-        process: Int64,
-        line: Int
-    ) throws(ImportError) {
-        let key = self.symbols.intern(try fields.text(":key"))
-        let action: ValueAction
+        line: Int,
+        symbols: inout SymbolTable
+    ) throws(ImportError) -> ValueStep {
+        let key = symbols.intern(try fields.text(":key"))
+        let verb: Verb
         switch try fields.text(":f") {
-        case ":get": action = .read(nil)
-        case ":put": action = .write(self.symbols.intern(try fields.text(":value")))
-        case ":append": action = .append(self.symbols.intern(try fields.text(":value")))
+        case ":get": return ValueStep(.read, key: key)
+        case ":put": verb = .write
+        case ":append": verb = .appendText
         case let function:
             throw ImportError(line: line, problem: "unknown function \(function)")
         }
-        self.operations.append(
-            ValueOperation(
-                source: line,
-                process: process,
-                key: key,
-                action: action,
-                call: Int64(line),
-                ret: .max
-            )
-        )
+        return ValueStep(verb, key: key, value: symbols.intern(try fields.text(":value")))
     }
 }
 

@@ -1,3 +1,5 @@
+public import Histories
+
 /// What an operation on one key of a store without revisions did, with its answer.
 public enum ValueAction: Hashable, Sendable {
     /// A read and the value it returned; nil for an absent key.
@@ -18,7 +20,7 @@ public enum ValueAction: Hashable, Sendable {
 
 /// One operation of a history without revisions.
 public struct ValueOperation: Sendable {
-    /// Its number in the source: the line, or the position, of its invocation.
+    /// Its position in `History.operations`.
     public var source: Int
     public var process: Int64
     public var key: Symbol
@@ -45,8 +47,7 @@ public struct ValueOperation: Sendable {
     }
 }
 
-/// A history whose answers carry values but no revisions: Jepsen's, Porcupine's, or one of our own
-/// with its revisions set aside.
+/// The operations on the registers of a history, as the search takes them.
 ///
 /// Operations that surely did nothing are left out, and so are reads that were never answered:
 /// neither can influence what others saw.
@@ -57,39 +58,6 @@ public struct ValueHistory: Sendable {
     public var operations: [ValueOperation] = []
     /// What every key holds at the start; nil when keys start absent.
     public var initial: Symbol?
-    /// Whether `initial` is only a guess, because the source does not record it.
-    package var isInitialAssumed = false
-    /// The noun for the numbers by which the source names its records.
-    package var positionNoun = "line"
-    /// The value that stands for nil, in a history that writes nil.
-    var nilSymbol: Symbol?
 
     public init() {}
-
-    /// States the initial value of every key, in which `nil` stands for an absent key.
-    package mutating func start(from text: String) {
-        self.initial = text == "nil" ? self.nilSymbol : self.symbols.intern(text.escapingControls)
-        self.isInitialAssumed = false
-    }
-}
-
-public struct ImportError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The line, from 1.
-    public let line: Int
-    public let problem: String
-    /// Whether the file is in the expected format, and only its content cannot be checked.
-    package private(set) var isAboutContent = false
-
-    public init(line: Int, problem: String) {
-        self.line = line
-        self.problem = problem
-    }
-
-    static func content(line: Int, problem: String) -> ImportError {
-        var error = ImportError(line: line, problem: problem)
-        error.isAboutContent = true
-        return error
-    }
-
-    public var description: String { "line \(self.line): \(self.problem)" }
 }

@@ -1,0 +1,52 @@
+import Basics
+package import Histories
+
+/// The verdict on another tool's history, as text and as JSON.
+package struct ImportedVerdict {
+    package let outcome: CheckOutcome
+
+    private let history: History
+    private let summary: ImportedSummary
+
+    package init(_ outcome: CheckOutcome, _ summary: ImportedSummary, of history: History) {
+        self.outcome = outcome
+        self.summary = summary
+        self.history = history
+    }
+
+    /// The operations on registers count only if they can have influenced a result.
+    private var checkedCount: Int {
+        self.summary.registerWords?.history.operations.count ?? self.history.operations.count
+    }
+
+    package var text: String {
+        let wording = Wording(history: self.history)
+        var lines: [String] = []
+        for violation in self.outcome.violations {
+            lines.append("invalid (\(violation.name)): \(violation.sentence)")
+            lines += self.summary.registerWords?.evidence(of: violation) ?? wording.evidence(of: violation)
+            lines.append("")
+        }
+        lines += self.outcome.undecided.map { "unknown: \($0.sentence)" }
+        if lines.isEmpty { lines = ["valid: \(self.summary.claim)"] }
+        lines += self.summary.remarks
+        let count = self.checkedCount
+        lines.append(count == 1 ? "1 operation was checked." : "\(count) operations were checked.")
+        return lines.joined(separator: "\n")
+    }
+
+    /// A witness has the indexes of its invocations.
+    package var json: String {
+        var fields: [(String, JSONText)]
+        switch self.outcome.verdict {
+        case .valid: fields = [("verdict", .string("valid"))]
+        case .unknown(let doubt):
+            fields = [("verdict", .string("unknown")), ("sentence", .string(doubt.sentence))]
+        case .invalid(var violation):
+            violation.witness = violation.witness.map { Int(self.history.operations[$0].call) }
+            fields = [("verdict", .string("invalid"))] + VerdictText.fields(of: violation)
+        }
+        fields.append(("operations_total", .integer(self.checkedCount)))
+        return JSONText.object(fields + self.summary.fields).compact()
+    }
+}
