@@ -180,10 +180,28 @@ let package = Package(
         core("Lab/Core/ClusterModel", ["Basics", "Faults"]),
         core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
-        // The verdict on a history, for every command.
+        // From a history to its typed events, its times, its verdict and the advice.
+        core(
+            "Lab/Core/LabEvents",
+            ["ClusterModel", "Faults", "Histories", "TerminalText", "Workloads"]
+        ),
+        core(
+            "Lab/Core/Timelines",
+            ["ClusterModel", "Faults", "Histories", "LabEvents", "TerminalText", "Workloads"]
+        ),
         core(
             "Lab/Core/Verdicts",
-            ["Checkers", "ClusterModel", "Faults", "Histories", "TerminalText", "Workloads"]
+            [
+                "Checkers", "Faults", "Histories", "LabEvents", "TerminalText", "Timelines",
+                "Workloads",
+            ]
+        ),
+        core(
+            "Lab/Core/Assessments",
+            [
+                "Checkers", "ClusterModel", "Faults", "Histories", "LabEvents", "TerminalText",
+                "Timelines", "Verdicts",
+            ]
         ),
 
         // The workloads' requests as etcd messages, and the simulator.
@@ -191,9 +209,9 @@ let package = Package(
         core(
             "Lab/Simulator",
             [
-                "Access", "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
-                "ReplicaCore", "Storage", "StoreBasics", "Verdicts", "WorkloadMessages",
-                "Workloads",
+                "Access", "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "LabEvents",
+                "MVCC", "Raft", "ReplicaCore", "Storage", "StoreBasics", "Verdicts",
+                "WorkloadMessages", "Workloads",
             ]
         ),
 
@@ -273,16 +291,16 @@ let package = Package(
             "Lab/Runner/Experiments",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Diagnostics",
-                "Faults", "Histories", "Launchers", "Platform", "Reports", "Supervision",
-                "TerminalText", "Verdicts", "Workloads", "YAMLFiles",
+                "Faults", "Histories", "LabEvents", "Launchers", "Platform", "Reports",
+                "Supervision", "TerminalText", "Verdicts", "Workloads", "YAMLFiles",
             ]
         ),
         edge(
             "Lab/Runner/RunSets",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Experiments",
-                "Faults", "Histories", "Launchers", "Platform", "Reports", "Runs", "Supervision",
-                "TerminalText", "Verdicts", "Workloads", "YAMLFiles",
+                "Faults", "Histories", "LabEvents", "Launchers", "Platform", "Reports", "Runs",
+                "Supervision", "TerminalText", "Timelines", "Verdicts", "Workloads", "YAMLFiles",
             ]
         ),
         edge(
@@ -305,24 +323,23 @@ let package = Package(
         ),
         edge(
             "Lab/Runner/Documents",
-            ["TerminalText", "Verdicts"],
+            ["Histories", "TerminalText", "Verdicts"],
             resources: ["report.css", "report.js", "timeline.js"].map { .embedInCode("HTML/\($0)") }
         ),
         edge(
             "Lab/Runner/Reports",
             [
-                "Basics", "Checkers", "ClusterModel", "Documents", "Faults", "Histories",
-                "TerminalText", "Verdicts",
+                "Assessments", "Basics", "Checkers", "ClusterModel", "Documents", "Faults",
+                "Histories", "LabEvents", "TerminalText", "Timelines", "Verdicts",
             ]
         ),
         edge(
             "Lab/Runner/Board",
             [
-                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "Documents", "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabPlatform",
-                "Launchers",
-                "Platform", "Reports", "Runs", "Supervision", "Verdicts", "WorkloadMessages",
-                "Workloads", "YAMLFiles", nioHTTP,
+                "Basics", "ClusterCommands", "ClusterModel", "Clusters", "Disks", "Documents",
+                "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabEvents", "LabPlatform",
+                "Launchers", "Platform", "Reports", "Runs", "Supervision", "TerminalText",
+                "Timelines", "Verdicts", "WorkloadMessages", "Workloads", "YAMLFiles", nioHTTP,
             ] + nio,
             resources: [
                 "index.html", "board.css", "board.js", "actions.js", "catalog.js", "dom.js",
@@ -333,27 +350,26 @@ let package = Package(
             "Lab/Runner/Supervision",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Launchers", "Platform",
-                "TerminalText",
-                "TLS", "Verdicts", "YAMLFiles",
+                "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform", "Launchers",
+                "Platform", "TerminalText", "TLS", "YAMLFiles",
             ] + nio
         ),
         edge(
             "Lab/Runner/ClusterCommands",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "Diagnostics", "Disks", "EtcdAPI",
-                "Faults", "LabPlatform", "Launchers", "Platform", "Supervision", "TerminalText",
-                "Verdicts", "YAMLFiles",
+                "Faults", "LabEvents", "LabPlatform", "Launchers", "Platform", "Supervision",
+                "TerminalText", "YAMLFiles",
             ]
         ),
         edge(
             "Lab/Runner/Runs",
             [
-                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "Documents",
-                "EtcdAPI", "EtcdClient", "Experiments", "Faults", "GRPCTransport", "Histories",
-                "HTTP", "LabPlatform", "Launchers", "Platform", "Reports", "Supervision",
-                "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+                "Assessments", "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters",
+                "Disks", "Documents", "EtcdAPI", "EtcdClient", "Experiments", "Faults",
+                "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform", "Launchers",
+                "Platform", "Reports", "Supervision", "TerminalText", "Timelines", "TLS",
+                "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         edge(
@@ -371,8 +387,8 @@ let package = Package(
                 "Basics", "Board", "Checkers", "ClusterCommands", "ClusterImport", "ClusterModel",
                 "Clusters", "Diagnostics", "Disks", "Experiments", "Faults", "Histories",
                 "Launchers", "PKI", "Platform", "Reports", "Runs", "RunSets", "Simulations",
-                "Simulator", "Supervision", "TerminalText", "TLS", "Verdicts", "Workloads",
-                "YAMLFiles", arguments,
+                "Simulator", "Supervision", "TerminalText", "Timelines", "TLS", "Verdicts",
+                "Workloads", "YAMLFiles", arguments,
             ],
             path: "Sources/Lab/Runner/tern",
             swiftSettings: strict
@@ -507,13 +523,16 @@ let package = Package(
         tests("Lab/Core/HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
         tests(
             "Lab/Core/CheckersTests",
-            ["Basics", "Checkers", "CheckerSupport", "Histories", "Platform"],
+            ["Basics", "Checkers", "CheckerSupport", "Histories", "Platform", "Verdicts"],
             exclude: ["healed-split.jsonl"]
         ),
         tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),
         tests(
             "Lab/Core/VerdictsTests",
-            ["Basics", "Checkers", "Faults", "Histories", "Verdicts"],
+            [
+                "Assessments", "Basics", "Checkers", "Faults", "Histories", "LabEvents",
+                "Timelines", "Verdicts",
+            ],
             exclude: ["wording.txt"]
         ),
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
@@ -558,23 +577,23 @@ let package = Package(
         tests(
             "Lab/Runner/ReportsTests",
             [
-                "Basics", "Checkers", "ClusterModel", "Documents", "Faults", "Histories", "Reports",
-                "TerminalText", "Verdicts",
+                "Assessments", "Basics", "Checkers", "ClusterModel", "Documents", "Faults",
+                "Histories", "LabEvents", "Reports", "TerminalText", "Timelines", "Verdicts",
             ],
             exclude: ["Snapshots"]
         ),
         tests(
             "Lab/Runner/BoardTests",
             [
-                "Board", "Checkers", "Clusters", "Faults", "Histories", "Launchers", "Runs",
-                "Supervision", "Verdicts",
+                "Board", "Checkers", "Clusters", "Faults", "Histories", "LabEvents", "Launchers",
+                "Runs", "Supervision", "Verdicts",
             ]
         ),
         tests(
             "Lab/Runner/SimulationsTests",
             [
-                "Checkers", "Experiments", "Faults", "Histories", "Reports", "Runs", "Simulations",
-                "Simulator", "Verdicts",
+                "Checkers", "Experiments", "Faults", "Histories", "LabEvents", "Reports", "Runs",
+                "Simulations", "Simulator", "Timelines", "Verdicts",
             ]
         ),
         tests(
@@ -599,22 +618,22 @@ let package = Package(
         ),
         tests(
             "Lab/Runner/RunSetsTests",
-            ["Checkers", "Faults", "Histories", "RunSets", "Verdicts"]
+            ["Checkers", "Faults", "Histories", "LabEvents", "RunSets", "Timelines", "Verdicts"]
         ),
         tests(
             "Lab/Runner/RunsTests",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabPlatform", "Launchers",
-                "Platform", "Reports", "Runs", "RunSets", "Simulator", "Supervision", "TLS",
-                "Tracing", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+                "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabEvents", "LabPlatform",
+                "Launchers", "Platform", "Reports", "Runs", "RunSets", "Simulator", "Supervision",
+                "Timelines", "TLS", "Tracing", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         tests(
             "Lab/SimulatorTests",
             [
-                "Basics", "Checkers", "CheckerSupport", "Faults", "Histories", "Platform",
-                "Simulator", "Storage", "Verdicts", "Workloads",
+                "Basics", "Checkers", "CheckerSupport", "Faults", "Histories", "LabEvents",
+                "Platform", "Simulator", "Storage", "Timelines", "Verdicts", "Workloads",
             ]
         ),
         tests("Client/TernctlTests", ["BackupRules", "Basics", "Platform"], exclude: ["Samples"]),

@@ -1,3 +1,5 @@
+public import Histories
+
 /// The violations and the open questions that a checker has found, or all of them together.
 public struct CheckOutcome: Hashable, Sendable {
     public var violations: [Violation]

@@ -1,4 +1,4 @@
-package import Histories
+import Histories
 
 /// What each operation is to the sweep, and its place in the order of revisions.
 ///
@@ -77,14 +77,5 @@ struct Classification: Sendable {
             }
         }
         return false
-    }
-}
-
-extension Operation {
-    /// Whether its answer's revision says what the store had come to.
-    ///
-    /// Of an answer about a lease or a role nobody says when its header was taken.
-    package var isEvidence: Bool {
-        self.outcome == .ok && (self.kind == .transaction || self.kind == .compaction)
     }
 }

@@ -9,41 +9,6 @@ public enum Verdict: Hashable, Sendable {
     var isInvalid: Bool { if case .invalid = self { true } else { false } }
 }
 
-/// A reason for an Inconclusive verdict.
-public struct Undecided: Hashable, Sendable {
-    public enum Reason: String, Sendable {
-        /// A checker could not tell the effects of some requests apart.
-        case unknownOutcomes
-        case harnessDelay, tooFewOperations, noFinalRead, incompleteHistory, restore
-        case faultNotInjected, faultNotVerified, faultNotHealed, noRecovery
-        /// A member exited under a fault that may or may not have cut it off.
-        case possibleSelfFencing
-        /// An expectation lacks evidence.
-        case expectation
-        /// The machine, a dependency or an external process disturbed the run.
-        case environment
-        /// A part of the lab itself failed.
-        case labFailure
-        /// The history gives only a sentence.
-        case unspecified
-    }
-
-    public var reason = Reason.unknownOutcomes
-    public var sentence: String
-    /// The operations whose effects could not be told apart.
-    public var operations: [OperationID] = []
-
-    public init(sentence: String, operations: [OperationID]) {
-        self.sentence = sentence
-        self.operations = operations
-    }
-
-    public init(_ reason: Reason, _ sentence: String) {
-        self.reason = reason
-        self.sentence = sentence
-    }
-}
-
 /// A verdict with the counts that show what it rests on.
 public struct SweepReport: Hashable, Sendable {
     public var verdict: Verdict

@@ -251,3 +251,12 @@ struct Extent: Sendable {
         Int(self.start)..<(Int(self.start) + Int(self.count))
     }
 }
+
+extension Operation {
+    /// Whether its answer's revision says what the store had come to.
+    ///
+    /// Of an answer about a lease or a role nobody says when its header was taken.
+    package var isEvidence: Bool {
+        self.outcome == .ok && (self.kind == .transaction || self.kind == .compaction)
+    }
+}

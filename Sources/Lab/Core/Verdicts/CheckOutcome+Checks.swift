@@ -1,5 +1,7 @@
 package import Checkers
-import Histories
+package import Histories
+import LabEvents
+import TerminalText
 
 extension CheckOutcome {
     package var status: RunStatus {

@@ -1,5 +1,7 @@
 package import Faults
 import Histories
+import LabEvents
+package import Timelines
 
 /// The number of times that each kind of fault hit a member in each role.
 package struct FaultCoverage: Sendable {

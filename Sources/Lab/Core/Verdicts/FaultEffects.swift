@@ -1,4 +1,6 @@
 import Faults
+import LabEvents
+import TerminalText
 
 /// What a verdict may claim about the faults of a run, by what their probes saw.
 struct FaultEffects {

@@ -1,6 +1,9 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 
 extension Judgement {
     package static let reportAdvice =
@@ -137,7 +140,7 @@ extension Judgement {
     }
 
     /// The first request that the store refused for lack of space, unless a fault kept the quota full.
-    var firstSpaceRefusal: Int64? {
+    package var firstSpaceRefusal: Int64? {
         let history = self.course.history
         guard self.hasError(.noSpace) else { return nil }
         let fills = self.course.faults.filter { $0.fault.has(.fillsQuota) }

@@ -1,6 +1,9 @@
-package import Checkers
+import Checkers
 import Faults
-import Histories
+package import Histories
+import LabEvents
+import TerminalText
+import Timelines
 
 extension Judgement {
     /// The verdict in one line, the word first.

@@ -1,6 +1,8 @@
 package import Checkers
 import Faults
 package import Histories
+import LabEvents
+package import Timelines
 
 /// What a run amounts to.
 ///
@@ -24,7 +26,7 @@ package final class Judgement: Sendable {
     package let results: [ExpectationResult]
     package let status: RunStatus
     /// The data model's check of the order of operations.
-    let orderCheck: CheckName
+    package let orderCheck: CheckName
     package let caveats: ExpectationResult.Caveats
     /// The remarks on crashes, pauses, faults and data; nil for a judgement that was made up of its parts.
     private let reviews: [String]?
@@ -46,7 +48,7 @@ package final class Judgement: Sendable {
         remarks += self.advice
         remarks += UnsupportedEvent.remarks(on: history)
         remarks += AnomalyEvent.remarks(on: history)
-        remarks += FaultDelayEvent.remarks(on: self.course)
+        remarks += FaultDelayEvent.remarks(on: history, faults: self.course.faults)
         return remarks
     }
 
@@ -85,7 +87,7 @@ package final class Judgement: Sendable {
             CheckOutcome(undecided: recorded + crashes.outcome.undecided + pauses.undecided)
         )
         outcome.append(checks.outcome(held: expectations))
-        if expectations.exclusive, let violation = course.program.exclusivity.violation {
+        if expectations.exclusive, let violation = course.exclusivity.violation {
             outcome.violations.append(violation)
         }
         if history.isTruncated, expectations.agreement {

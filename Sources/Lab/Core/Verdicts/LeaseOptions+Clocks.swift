@@ -1,6 +1,7 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 
 extension LeaseOptions {
     /// Allows for the expected drift and for the clock faults of a run.

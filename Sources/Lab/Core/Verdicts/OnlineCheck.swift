@@ -1,6 +1,8 @@
 package import Checkers
 import Faults
 package import Histories
+import LabEvents
+import Timelines
 
 /// Looks for violations in a history that is still growing.
 ///

@@ -1,4 +1,6 @@
 import Histories
+import LabEvents
+import Timelines
 
 /// The periods in which each member may have acted as the leader.
 ///

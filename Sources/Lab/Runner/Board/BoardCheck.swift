@@ -1,11 +1,10 @@
 import Experiments
-import Checkers
 import Faults
 package import Histories
+import LabEvents
 import Platform
 import Runs
 import Supervision
-import Verdicts
 
 /// The online check of the board's workload, which ends at a restore or when another cluster takes over the ports.
 actor BoardCheck {

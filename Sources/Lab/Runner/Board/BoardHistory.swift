@@ -1,6 +1,6 @@
 import Experiments
-import Checkers
 import Histories
+import LabEvents
 import Reports
 import Runs
 import Verdicts

@@ -1,7 +1,7 @@
+import LabEvents
 import Launchers
 import Faults
 package import Supervision
-import Verdicts
 
 /// What happened to a cluster since a board began, as far as the records of its faults do not say it.
 ///

@@ -2,6 +2,7 @@ import Experiments
 import ClusterModel
 import Faults
 import Histories
+import LabEvents
 import Platform
 import Reports
 import Runs

@@ -1,8 +1,10 @@
-import Checkers
 import Faults
 package import Histories
+import LabEvents
 package import Runs
 
+import TerminalText
+import Timelines
 package import Verdicts
 
 extension BoardTile {

@@ -1,5 +1,5 @@
 import Basics
-package import Verdicts
+package import Histories
 
 /// One of the statements at the top of the board.
 package struct BoardTile: Sendable {

@@ -1,10 +1,11 @@
+import Histories
+import LabEvents
 import Launchers
 import Basics
 import ClusterCommands
 import ClusterModel
 import Faults
 import Supervision
-import Verdicts
 
 extension ClusterStatus {
     /// The cluster as the board draws it; `writes` is a workload's measurement, if there is one.

@@ -3,7 +3,6 @@ import ClusterCommands
 package import Reports
 import Runs
 import Supervision
-import Verdicts
 
 extension ExperimentRun {
     /// Runs it to its verdict, and serves its board meanwhile.

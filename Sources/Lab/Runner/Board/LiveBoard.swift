@@ -1,3 +1,4 @@
+import LabEvents
 import Launchers
 import Runs
 import Experiments
@@ -12,7 +13,6 @@ import Histories
 import Platform
 import Reports
 import Supervision
-import Verdicts
 
 /// The board of one cluster: it feeds the page's event streams and performs its actions.
 ///

@@ -1,10 +1,10 @@
+import LabEvents
 import Launchers
 import ClusterModel
 import Clusters
 import NIOCore
 import Platform
 package import Supervision
-import Verdicts
 
 package struct LogLine: Codable, Hashable, Sendable {
     package var member: String

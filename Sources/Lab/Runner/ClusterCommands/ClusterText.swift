@@ -1,3 +1,4 @@
+import LabEvents
 import Launchers
 import Basics
 package import ClusterModel
@@ -7,7 +8,6 @@ import Faults
 import Platform
 package import Supervision
 import TerminalText
-import Verdicts
 
 package enum ClusterText {
     /// What `tern up` prints.

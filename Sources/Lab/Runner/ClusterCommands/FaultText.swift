@@ -1,7 +1,7 @@
 import Basics
 package import Faults
+import LabEvents
 import TerminalText
-import Verdicts
 
 package enum FaultText {
     /// The output after a fault: its effect, its consequence for the cluster, and the command that heals it.

@@ -6,7 +6,6 @@ import EtcdAPI
 import Launchers
 package import Supervision
 import TerminalText
-import Verdicts
 import YAMLFiles
 
 /// A column of a table of members; its raw value is its heading.
@@ -75,7 +74,8 @@ package enum MemberColumn: String {
             case .role: status.role(of: member)
             case .store, .service:
                 StoreName.text(status.store(of: member).recordedName, short: true)
-            case .term: status.hasRaftStatus ? answer?.term.description : answer?.systemTerm?.description
+            case .term:
+                status.hasRaftStatus ? answer?.term.description : answer?.systemTerm?.description
             case .revision: answer?.revision.description
             case .lag: member.lag?.description
             case .pid: process.pid?.description

@@ -1,4 +1,4 @@
-package import Verdicts
+package import Histories
 
 /// The report of a run or of a set, which Markdown and HTML render; the terminal shows some sections.
 ///

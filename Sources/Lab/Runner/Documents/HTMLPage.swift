@@ -1,3 +1,5 @@
+package import Histories
+import TerminalText
 package import Verdicts
 
 /// `report.html`: one file that needs nothing else, neither the network nor a script to be read.

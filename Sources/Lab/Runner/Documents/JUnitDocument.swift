@@ -1,3 +1,5 @@
+package import Histories
+import TerminalText
 package import Verdicts
 
 /// Test cases as JUnit XML.

@@ -1,5 +1,5 @@
+import Histories
 import TerminalText
-import Verdicts
 
 /// `summary.md`, for terminals and for the step summaries of CI systems.
 ///

@@ -1,5 +1,7 @@
 import Basics
 import Checkers
+import Histories
+import Timelines
 package import Verdicts
 
 extension Judgement {

@@ -1,5 +1,4 @@
 import Faults
-import Verdicts
 
 /// The times after a leader's failure between which a follower starts an election, in nanoseconds.
 package struct ElectionBound: Sendable, Hashable, Codable {

@@ -1,4 +1,4 @@
-import Verdicts
+import TerminalText
 
 /// What only a report has: coordinates, moments of single operations, sizes of files.
 extension Figures {

@@ -1,6 +1,8 @@
-import Documents
 import Checkers
+import Documents
 import Faults
+import Histories
+import LabEvents
 import Verdicts
 
 /// `junit.xml`: a test case for each expectation and one for each probe of each fault.

@@ -1,5 +1,5 @@
 import Histories
-import Verdicts
+import TerminalText
 
 struct OperationText {
     let history: History

@@ -1,4 +1,7 @@
+import Assessments
 import Basics
+import LabEvents
+import Timelines
 import Verdicts
 
 extension VerdictJSON {

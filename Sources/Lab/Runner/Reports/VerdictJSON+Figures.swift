@@ -1,5 +1,6 @@
 import Basics
 import Faults
+import Timelines
 import Verdicts
 
 extension VerdictJSON {

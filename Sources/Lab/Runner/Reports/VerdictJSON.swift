@@ -1,7 +1,10 @@
+import Assessments
 import Basics
 import Checkers
 import Faults
 import Histories
+import LabEvents
+import Timelines
 import Verdicts
 
 /// `verdict.json`: a run's result for programs.

@@ -6,7 +6,7 @@ package import Histories
 import Platform
 package import Reports
 package import Simulator
-package import Verdicts
+import Verdicts
 import Workloads
 
 extension SimulationResult {

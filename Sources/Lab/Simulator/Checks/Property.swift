@@ -1,5 +1,3 @@
-import Checkers
-
 /// What a simulation checks, under names that stay: tests match planted bugs to them.
 public enum Property: String, CaseIterable, Hashable, Sendable {
     /// At most one leader a term (Ongaro and Ousterhout, figure 3).

@@ -1,8 +1,8 @@
 import Basics
 import Faults
 package import Histories
+import LabEvents
 import ReplicaCore
-import Verdicts
 
 /// A simulated run, both as the lab would record it and as it really was.
 ///

@@ -1,8 +1,8 @@
 import Basics
 import Faults
 import Histories
+import LabEvents
 import ReplicaCore
-import Verdicts
 
 /// The role commands with which the lab would observe the cluster as a system.
 struct RolePolls {

@@ -1,6 +1,6 @@
-import Verdicts
 import Basics
 import EtcdAPI
+import LabEvents
 import MVCC
 import Raft
 import ReplicaCore

@@ -3,6 +3,7 @@ import Checkers
 import EtcdAPI
 import Faults
 import Histories
+import LabEvents
 import MVCC
 import Raft
 import ReplicaCore

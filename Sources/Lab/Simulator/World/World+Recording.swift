@@ -1,4 +1,4 @@
-import Verdicts
+import LabEvents
 import Faults
 import Histories
 import Raft

@@ -1,8 +1,8 @@
 import Basics
-import Checkers
 import EtcdAPI
 import Faults
 import Histories
+import LabEvents
 import MVCC
 import Raft
 import ReplicaCore

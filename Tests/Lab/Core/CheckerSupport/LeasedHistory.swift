@@ -1,5 +1,4 @@
 import Basics
-package import Checkers
 package import Histories
 
 package enum LeaseFlaw: String, CaseIterable, Sendable {

@@ -1,4 +1,3 @@
-package import Checkers
 package import Histories
 
 /// One thing changed in a legal history with watches, so that one promise is broken.

@@ -59,6 +59,12 @@ import Verdicts
         #expect(check.verdict.exitCode == 2 && json.contains("It stopped at key register"))
     }
 
+    @Test func `the witness of a stale read has both writes`() throws {
+        let text = Self.call("write", "1") + Self.call("write", "2") + Self.call("read", "nil", "1")
+        let json = try JepsenReader.read(Array(text.utf8)).importedVerdict().json
+        #expect(json.contains(#""witness":[0,2,4]"#) && json.contains(#""witness_index":4"#))
+    }
+
     @Test func `a counter is refused`() {
         #expect(throws: ImportError.self) {
             try self.findings(String(repeating: Self.call("add", "1"), count: 20))
@@ -159,7 +165,9 @@ import Verdicts
         ("{:type", false), (#"{"type":"header"}"#, false),
     ])
     func `an unsupported history is told from another format`(text: String, isJepsen: Bool) throws {
-        let error = try #require(throws: ImportError.self) { try JepsenReader.read(Array(text.utf8)) }
+        let error = try #require(throws: ImportError.self) {
+            try JepsenReader.read(Array(text.utf8))
+        }
         #expect(error.isAboutContent == isJepsen)
     }
 
@@ -182,7 +190,9 @@ import Verdicts
         (String(repeating: "{", count: 200), "line 1: values are nested"),
     ])
     func `anything else is refused with its line`(text: String, start: String) throws {
-        let error = try #require(throws: ImportError.self) { try JepsenReader.read(Array(text.utf8)) }
+        let error = try #require(throws: ImportError.self) {
+            try JepsenReader.read(Array(text.utf8))
+        }
         #expect(error.description.hasPrefix(start))
     }
 }

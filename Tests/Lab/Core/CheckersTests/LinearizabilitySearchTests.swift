@@ -47,7 +47,6 @@ import Testing
             return
         }
         #expect(witness.blocked == 2)
-        #expect(witness.others == [0, 1])
     }
 
     @Test func `treats intervals that touch as concurrent`() {

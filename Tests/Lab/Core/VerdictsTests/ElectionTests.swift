@@ -1,7 +1,7 @@
 import Faults
 import Histories
 import Testing
-import Verdicts
+import Timelines
 
 /// Three members, of which n1 leads in term 2; times are milliseconds.
 private struct Run {

@@ -1,6 +1,6 @@
-import Checkers
 import Histories
 import Faults
+import LabEvents
 import Testing
 import Verdicts
 

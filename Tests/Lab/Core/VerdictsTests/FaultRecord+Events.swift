@@ -1,6 +1,6 @@
 import Faults
 import Histories
-import Verdicts
+import LabEvents
 
 extension FaultRecord {
     /// The events that a launcher reports for a kill, a stop or a pause.

@@ -1,8 +1,10 @@
+import Assessments
 import Checkers
 import Basics
 import Faults
 import Histories
 import Testing
+import Timelines
 import Verdicts
 
 private typealias Run = TimedRun

@@ -1,7 +1,9 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 /// Builds small histories of one key by hand.

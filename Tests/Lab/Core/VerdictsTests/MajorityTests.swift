@@ -1,6 +1,8 @@
 import Faults
 import Histories
+import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 /// Five members, whose leaders are killed one after the other and stay down.

@@ -1,6 +1,7 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Testing
 import Verdicts
 

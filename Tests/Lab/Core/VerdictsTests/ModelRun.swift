@@ -1,4 +1,5 @@
 import Histories
+import LabEvents
 import Verdicts
 
 /// A plain store that responds as etcd does.

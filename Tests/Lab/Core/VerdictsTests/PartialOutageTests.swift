@@ -1,5 +1,6 @@
 import Histories
 import Testing
+import Timelines
 import Verdicts
 
 /// Ten seconds of adds to the sets `a` and `b` in turn; times are in milliseconds.

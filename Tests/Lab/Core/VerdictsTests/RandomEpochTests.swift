@@ -2,6 +2,7 @@ import Basics
 import Checkers
 import Histories
 import Testing
+import Timelines
 import Verdicts
 
 /// A random run of a correct store with up to three restores, and the figures that it must yield.

@@ -1,6 +1,8 @@
 import Faults
 import Histories
+import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 /// A cluster of n1, n2 and n3, of which n1 leads in term 5.

@@ -2,7 +2,9 @@ import Basics
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 /// The system has db1 to db3 and the etcd member n1, and its load lasts from 1 s to 60 s.

@@ -1,7 +1,9 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 /// The checks of registers and sets, whose responses have no revisions.

@@ -1,6 +1,7 @@
 import Faults
 import Histories
 import Testing
+import Timelines
 import Verdicts
 
 /// Three members, of which n1 leads in term 2, and 20 s of requests to each in turn.

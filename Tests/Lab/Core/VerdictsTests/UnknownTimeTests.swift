@@ -1,6 +1,8 @@
 import Faults
 import Histories
+import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 /// The times of a cluster with roles and client processes, in milliseconds.

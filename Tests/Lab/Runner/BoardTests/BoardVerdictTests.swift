@@ -1,7 +1,8 @@
-import Checkers
 import Board
+import Checkers
 import Faults
 import Histories
+import LabEvents
 import Runs
 import Testing
 import Verdicts

@@ -1,3 +1,4 @@
+import Verdicts
 import YAMLFiles
 import Experiments
 import ClusterCommands
@@ -8,7 +9,6 @@ import Platform
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 import Workloads
 
 @Suite struct RunExperimentFileTests {

@@ -1,9 +1,11 @@
-import Checkers
+import Assessments
 import ClusterModel
 import Faults
 import Histories
+import LabEvents
 import Reports
 import Testing
+import Timelines
 import Verdicts
 
 /// An answer is yes only with evidence.

@@ -1,7 +1,9 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Reports
+import Timelines
 import Verdicts
 
 /// A run of 20 s on three members, to which a test adds settings and events.

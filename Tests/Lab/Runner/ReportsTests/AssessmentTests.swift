@@ -1,8 +1,11 @@
+import Assessments
 import Faults
 import Foundation
 import Histories
+import LabEvents
 import Reports
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct AssessmentTests {

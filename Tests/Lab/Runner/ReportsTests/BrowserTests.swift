@@ -4,7 +4,6 @@ import Histories
 import Reports
 import TestSupport
 import Testing
-import Verdicts
 
 /// The page as a reader sees it.
 ///

@@ -1,10 +1,10 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Reports
 import TerminalText
 import Testing
-import Verdicts
 
 /// How recorded times, names and values are displayed, and that JSON keeps them.
 @Suite struct DisplayTests {

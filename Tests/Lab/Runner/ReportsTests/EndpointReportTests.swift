@@ -1,8 +1,11 @@
+import Assessments
 import ClusterModel
 import Faults
 import Histories
+import LabEvents
 import Reports
 import Testing
+import Timelines
 import Verdicts
 
 /// The figures and the advice for the endpoint of a control plane.

@@ -3,7 +3,6 @@ import Foundation
 import Histories
 import Reports
 import Testing
-import Verdicts
 
 @Suite struct LivePictureTests {
     private struct Picture: Decodable {

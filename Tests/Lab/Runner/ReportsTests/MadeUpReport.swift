@@ -2,6 +2,7 @@ import Checkers
 import Faults
 import Histories
 import Reports
+import Timelines
 import Verdicts
 
 extension RunReport {

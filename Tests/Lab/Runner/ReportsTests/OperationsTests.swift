@@ -1,7 +1,6 @@
 import Foundation
 import Reports
 import Testing
-import Verdicts
 
 @Suite struct OperationsTests {
     private let report = OperationsRun.report()

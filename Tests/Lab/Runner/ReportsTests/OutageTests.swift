@@ -1,9 +1,10 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Reports
 import Testing
-import Verdicts
+import Timelines
 
 @Suite struct OutageTests {
     private let outage: FaultOutage

@@ -4,6 +4,7 @@ import Foundation
 import Histories
 import Reports
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct PageTests {

@@ -1,8 +1,9 @@
+import Assessments
 import ClusterModel
 import Histories
+import LabEvents
 import Reports
 import Testing
-import Verdicts
 
 /// The answers and the advice of an assessment.
 @Suite struct ReviewTests {

@@ -1,7 +1,7 @@
 import Checkers
+import Histories
 import Reports
 import Testing
-import Verdicts
 
 @Suite struct SentenceTests {
     @Test func `each verdict has its exit status`() {

@@ -1,8 +1,11 @@
 import Basics
 import Foundation
+import Histories
+import LabEvents
 import Reports
 import TestSupport
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct SetReportTests {

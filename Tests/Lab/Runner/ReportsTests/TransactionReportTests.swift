@@ -3,6 +3,7 @@ import Foundation
 import Histories
 import Reports
 import Testing
+import Timelines
 import Verdicts
 
 /// A stored history of version 8: a write skew, an abort by a conflict, and a final read.

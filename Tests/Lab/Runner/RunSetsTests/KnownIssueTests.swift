@@ -1,8 +1,10 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import RunSets
 import Testing
+import Timelines
 import Verdicts
 
 /// ExploreTests has stored histories of the issues 17780 and 19179.

@@ -2,10 +2,12 @@ import Experiments
 import Checkers
 import Faults
 import Histories
+import LabEvents
 import Platform
 import RunSets
 import TestSupport
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct AuditTests {

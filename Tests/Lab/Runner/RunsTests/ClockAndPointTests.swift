@@ -11,7 +11,6 @@ import Supervision
 import TestSupport
 import Testing
 import Tracing
-import Verdicts
 
 @Suite(
     .enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"),

@@ -1,7 +1,7 @@
 import Histories
+import LabEvents
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct ContainerTests {
     /// Runs an experiment on members with a container, which has to hold.

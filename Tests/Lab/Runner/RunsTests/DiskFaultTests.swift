@@ -4,6 +4,7 @@ import Histories
 import Platform
 import TestSupport
 import Testing
+import Timelines
 import Verdicts
 
 @Suite(.enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19")) struct DiskFaultTests {

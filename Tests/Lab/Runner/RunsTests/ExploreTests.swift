@@ -8,7 +8,6 @@ import Reports
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct ExploreTests {
     @Test func `every seed gives a valid experiment, and always the same`() throws {

@@ -10,7 +10,6 @@ import Runs
 import Supervision
 import TestSupport
 import Testing
-import Verdicts
 
 /// A fault that reaches into a member's process or files.
 ///

@@ -1,11 +1,11 @@
 import Experiments
 import Foundation
 import Histories
+import LabEvents
 import Platform
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct InitialDataTests {
     private static let schedule =

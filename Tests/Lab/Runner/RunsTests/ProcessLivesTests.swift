@@ -1,10 +1,10 @@
+import LabEvents
 import Launchers
 import Clusters
 import Runs
 import Supervision
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct ProcessLivesTests {
     private static let stacks = String(repeating: "goroutine 1 [select]:\n", count: 1_000)

@@ -7,7 +7,7 @@ import Platform
 import Runs
 import TestSupport
 import Testing
-import Verdicts
+import Timelines
 
 /// The lab's election times on real etcd processes, beside etcd's own log.
 @Suite struct RunElectionTests {

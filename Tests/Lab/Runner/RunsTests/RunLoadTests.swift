@@ -1,12 +1,10 @@
 import Experiments
-import Checkers
 import Faults
 import Foundation
 import Histories
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 import Workloads
 
 @Suite struct RunPaceTests {

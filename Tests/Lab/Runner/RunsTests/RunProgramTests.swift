@@ -5,7 +5,7 @@ import Platform
 import Runs
 import TestSupport
 import Testing
-import Verdicts
+import Timelines
 
 @Suite(.serialized) struct RunProgramTests {
     private func shell(_ lines: String) throws -> Shell {

@@ -3,13 +3,13 @@ import Checkers
 import Faults
 import Foundation
 import Histories
+import LabEvents
 import Platform
 import Reports
 import Runs
 import Supervision
 import TestSupport
 import Testing
-import Verdicts
 
 /// Whole runs on real etcd processes, each in a directory of its own.
 ///

@@ -6,7 +6,6 @@ import Reports
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 
 extension Shell {
     /// Runs `tern` with words and a shell script as the program, expects a status, and returns all output.

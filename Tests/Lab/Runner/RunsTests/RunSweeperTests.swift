@@ -1,4 +1,3 @@
-import Checkers
 import Faults
 import Histories
 import Platform

@@ -4,7 +4,6 @@ import Platform
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct ServiceTests {
     private func shell(_ experiment: String, dependency: String = "sleep 100") throws -> Shell {

@@ -1,8 +1,8 @@
 import Histories
+import LabEvents
 import Platform
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct SnapshotInspectionTests {
     private func inspect(_ file: String, in shell: Shell) async throws -> String {

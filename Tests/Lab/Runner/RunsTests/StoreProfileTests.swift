@@ -5,7 +5,6 @@ import Platform
 import Runs
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct StoreProfileTests {
     private let example =

@@ -1,8 +1,8 @@
 import Faults
 import Histories
+import LabEvents
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct ZoneTests {
     private static let head = "apiVersion: tern/v1\nkind: Cluster\nname: zoned\nmembers: 3\n"

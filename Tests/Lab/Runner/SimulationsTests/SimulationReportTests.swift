@@ -1,14 +1,16 @@
-import Experiments
 import Checkers
+import Experiments
 import Faults
 import Foundation
 import Histories
+import LabEvents
 import Reports
 import Runs
 import Simulations
 import Simulator
 import TestSupport
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct SimulationReportTests {

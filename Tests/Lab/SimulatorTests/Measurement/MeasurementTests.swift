@@ -1,6 +1,7 @@
 import Platform
 import Simulator
 import Testing
+import Timelines
 import Verdicts
 
 /// The lab's times and failed requests, compared with what the simulator knows.

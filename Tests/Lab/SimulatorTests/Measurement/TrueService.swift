@@ -1,6 +1,6 @@
 import Faults
 import Simulator
-import Verdicts
+import Timelines
 
 /// The times in which a member's true state decides the result of a new request.
 ///

@@ -1,6 +1,7 @@
 import Histories
+import LabEvents
 import Simulator
-import Verdicts
+import Timelines
 
 /// Compares the counts of failed requests with the clients' own, and bounds the shares by `TrueService`.
 extension TruthComparison {

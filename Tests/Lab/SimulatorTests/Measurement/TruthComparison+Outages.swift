@@ -1,6 +1,6 @@
 import Histories
 import Simulator
-import Verdicts
+import Timelines
 
 extension TruthComparison {
     /// The longest time that a store which can commit needs to acknowledge one of the canary's requests.

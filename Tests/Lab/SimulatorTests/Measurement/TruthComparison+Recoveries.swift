@@ -1,6 +1,7 @@
 import Faults
+import LabEvents
 import Simulator
-import Verdicts
+import Timelines
 
 /// Bounds each recovery time by the true responses and by the true states of the members.
 extension TruthComparison {

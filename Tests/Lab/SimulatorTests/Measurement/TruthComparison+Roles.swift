@@ -1,4 +1,6 @@
+import Histories
 import Simulator
+import Timelines
 import Verdicts
 
 /// The comparisons for a cluster that the lab sees as a system.

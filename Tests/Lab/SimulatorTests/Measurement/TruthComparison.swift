@@ -1,6 +1,7 @@
 import Checkers
 import Histories
 import Simulator
+import Timelines
 import Verdicts
 
 /// Compares the figures of one run with its truth, in both directions.

@@ -1,6 +1,7 @@
-import Checkers
 import Faults
 import Histories
+import LabEvents
+import Timelines
 
 /// Whether the members have equal hashes at the end, and had them before any data was discarded.
 struct AgreementChecker: Checker {

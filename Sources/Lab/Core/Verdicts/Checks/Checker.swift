@@ -1,5 +1,7 @@
 import Faults
 import Histories
+import TerminalText
+import Timelines
 
 /// The check of one expectation.
 protocol Checker {

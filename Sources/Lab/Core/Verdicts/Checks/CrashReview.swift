@@ -1,6 +1,8 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
+import Timelines
 
 /// Decides for each crash of a run whether it is a violation, and names the others.
 ///

@@ -1,10 +1,13 @@
 import Checkers
 import Faults
 import Histories
+import LabEvents
+import Timelines
 
 extension Expectations {
     /// One result for each expectation, in the order of the reports.
-    func results(of data: DataCheck, model: any DataModel, course: RunCourse) -> [ExpectationResult] {
+    func results(of data: DataCheck, model: any DataModel, course: RunCourse) -> [ExpectationResult]
+    {
         let checks = data.results
         let load = LoadTally(of: course.history)
         let checksAPIReads = self.apiReads && self.linearizable
@@ -16,9 +19,11 @@ extension Expectations {
             self.apiReads && self.watch ? BookmarkChecker(report: checks.outcomes[.watch]) : nil,
             self.lease ? LeaseChecker(report: checks.outcomes[.lease], load: load) : nil,
             self.users ? PermissionChecker(report: checks.outcomes[.users]) : nil,
-            self.lostAcks.map { LostWriteChecker(limit: $0, checks: checks, model: model, load: load) },
+            self.lostAcks.map {
+                LostWriteChecker(limit: $0, checks: checks, model: model, load: load)
+            },
             self.exitStatus.map { ExitChecker(status: $0) },
-            self.exclusive ? course.program.exclusivity : nil,
+            self.exclusive ? course.exclusivity : nil,
             self.convergesWithin != nil || course.program.declaresKeys
                 ? ConvergenceCheck(
                     course.history,

@@ -1,4 +1,5 @@
 package import Histories
+import LabEvents
 
 /// The progress that a history shows after its `progress` event.
 ///

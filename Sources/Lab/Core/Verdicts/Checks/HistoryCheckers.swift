@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import Timelines
 
 /// The data model's check of the order of operations, such as linearizability.
 struct OrderChecker: Checker {

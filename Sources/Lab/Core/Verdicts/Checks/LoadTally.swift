@@ -1,5 +1,5 @@
-import Checkers
 import Histories
+import Timelines
 
 /// Counts the requests of the workload by kind, without the lab's own.
 struct LoadTally {

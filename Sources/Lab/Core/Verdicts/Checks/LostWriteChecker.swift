@@ -1,5 +1,7 @@
 import Checkers
-import Histories
+package import Histories
+import TerminalText
+import Timelines
 
 /// Limits the acknowledged writes that the final reads miss.
 ///
@@ -63,15 +65,17 @@ package struct LostWriteCount: Sendable, Hashable {
     package let workload: Int
     package let canary: Int
 
-    var total: Int { self.workload + self.canary }
-    var words: String { Figures.quantity(self.workload, "acknowledged write") + self.suffix }
+    package var total: Int { self.workload + self.canary }
+    package var words: String {
+        Figures.quantity(self.workload, "acknowledged write") + self.suffix
+    }
 
     /// The words that follow the workload's number.
     var suffix: String {
         self.canary > 0 ? " (and \(Figures.count(self.canary)) of the lab's canary)" : ""
     }
 
-    init(_ lost: [OperationID], in history: History) {
+    package init(_ lost: [OperationID], in history: History) {
         self.canary = lost.count { history.operations[$0].isCanary }
         self.workload = lost.count - self.canary
     }

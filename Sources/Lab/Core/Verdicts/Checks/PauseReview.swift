@@ -1,6 +1,7 @@
-import Checkers
 import Faults
 import Histories
+import LabEvents
+import Timelines
 
 /// Finds members that served requests while they were to be paused, between the probes of that fault.
 struct PauseReview {

@@ -1,4 +1,7 @@
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 
 /// Whether writes commit, watches deliver and leases expire after the last heal.
 ///

@@ -1,5 +1,6 @@
-import Checkers
 import Histories
+import LabEvents
+import Timelines
 
 /// The operations of one epoch that a backup contains.
 ///

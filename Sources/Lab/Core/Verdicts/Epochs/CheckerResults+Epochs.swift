@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import Timelines
 
 /// Checks a history with restores, one epoch at a time.
 extension CheckerResults {

@@ -1,5 +1,7 @@
 import Checkers
 import Histories
+import LabEvents
+import Timelines
 
 /// Converts the checkers' results on an epoch's history to results on the run.
 extension EpochHistory {

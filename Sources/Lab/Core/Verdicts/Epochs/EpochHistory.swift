@@ -1,5 +1,7 @@
 import Checkers
 import Histories
+import LabEvents
+import Timelines
 
 /// One epoch as a history of its own, which starts with an empty store as the checkers require.
 ///

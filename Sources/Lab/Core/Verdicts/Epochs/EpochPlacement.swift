@@ -1,5 +1,6 @@
-import Checkers
 import Histories
+import LabEvents
+import Timelines
 
 /// The epoch in which each response and each watch message was produced.
 ///

@@ -1,4 +1,5 @@
 import Histories
+import Timelines
 
 /// The writes of unknown outcome that a read or a watch observed, identified by a unique value.
 ///

@@ -1,4 +1,5 @@
 import Histories
+import Timelines
 
 /// A history with restores, and the epoch of each of its responses.
 struct PlacedHistory: Sendable {

@@ -1,6 +1,8 @@
-import Checkers
 import Faults
 package import Histories
+package import LabEvents
+import TerminalText
+import Timelines
 
 /// The cost of one restore to the clients.
 ///

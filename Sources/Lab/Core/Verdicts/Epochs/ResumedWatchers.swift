@@ -1,5 +1,6 @@
-import Checkers
 package import Histories
+import LabEvents
+import Timelines
 
 /// A watcher that had passed the backup's revision and went on without a compaction error.
 package struct SilentWatcher: Sendable, Hashable {

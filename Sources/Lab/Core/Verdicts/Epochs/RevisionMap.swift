@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import LabEvents
 
 /// Removes the revisions that `--bump-revision` skipped, because the checkers need consecutive ones.
 struct RevisionMap: Sendable {

@@ -1,5 +1,7 @@
 import Checkers
 import Histories
+import LabEvents
+import Timelines
 import Workloads
 
 extension CheckName {

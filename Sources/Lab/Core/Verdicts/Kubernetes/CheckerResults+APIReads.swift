@@ -1,5 +1,8 @@
 import Checkers
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Workloads
 
 extension CheckerResults {

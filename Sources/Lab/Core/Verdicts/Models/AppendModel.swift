@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import Timelines
 import Workloads
 
 /// Lists that transactions read and append to.

@@ -1,5 +1,6 @@
 package import Checkers
 package import Histories
+package import Timelines
 package import Workloads
 
 /// The kind of data under test: its operations, its canary, its final reads, its checker and its words.

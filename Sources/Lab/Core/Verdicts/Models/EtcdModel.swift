@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import Timelines
 import Workloads
 
 /// Keys with revisions, and the watches, leases, locks and permissions of etcd's API.

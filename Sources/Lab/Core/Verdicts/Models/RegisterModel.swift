@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import Timelines
 import Workloads
 
 /// Registers with reads, writes and compare-and-set by value.

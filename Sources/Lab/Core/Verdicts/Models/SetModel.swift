@@ -1,5 +1,7 @@
 import Checkers
 import Histories
+import TerminalText
+import Timelines
 
 /// Sets that only grow.
 struct SetModel: ValueModel {
@@ -15,7 +17,8 @@ struct SetModel: ValueModel {
     ) -> DataCheck {
         // Another tool's history marks no read as final.
         let census = course.history.imported == nil ? nil : ElementCensus(of: course.history)
-        let final: any LostElements = census ?? FinalElements(of: course.history, leader: course.finalLeader)
+        let final: any LostElements =
+            census ?? FinalElements(of: course.history, leader: course.finalLeader)
         let sets = SetCheck(of: course.history, lost: Set(final.lost))
         let allowsDuplicates = expectations.allowDuplicates ?? !expectations.linearizable
         let violations = sets.violations(

@@ -1,6 +1,8 @@
 import Checkers
 import Faults
 package import Histories
+import LabEvents
+import Timelines
 package import Workloads
 
 /// A data model without revisions, whose operations are `ValueStep`s.
@@ -35,7 +37,10 @@ extension ValueModel {
         .values([ValueStep(self.readVerb, key: key)])
     }
 
-    package func finalReads(of keys: [Symbol], symbols: inout SymbolTable) -> [WorkloadOperation.Request] {
+    package func finalReads(
+        of keys: [Symbol],
+        symbols: inout SymbolTable
+    ) -> [WorkloadOperation.Request] {
         keys.map(self.read)
     }
 

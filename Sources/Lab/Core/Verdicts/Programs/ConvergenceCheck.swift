@@ -1,5 +1,7 @@
 package import Faults
 package import Histories
+import LabEvents
+import Timelines
 
 /// Checks that a program follows the lab's changes to its keys, and registers its keys again.
 ///

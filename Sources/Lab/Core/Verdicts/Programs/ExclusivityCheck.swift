@@ -1,6 +1,7 @@
 package import Histories
-package import Checkers
 package import Faults
+package import LabEvents
+import Timelines
 
 /// Checks that no holder of a resource acts after a later holder has acted.
 ///
@@ -233,5 +234,11 @@ package struct ExclusivityCheck: Checker, Sendable {
             prefixes.append(prefix)
         }
         return nil
+    }
+}
+
+extension RunCourse {
+    package var exclusivity: ExclusivityCheck {
+        ExclusivityCheck(self.program.events, faults: self.faults, clock: self.clock)
     }
 }

@@ -1,5 +1,7 @@
 import Histories
 import Faults
+import LabEvents
+import Timelines
 
 /// Whether each instance of the user's program exited with the expected status.
 struct ExitChecker: Checker {

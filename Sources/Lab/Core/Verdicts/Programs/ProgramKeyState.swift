@@ -1,3 +1,5 @@
+package import LabEvents
+
 /// The values and registrations that the running instances have printed, beside the state of their keys.
 package struct ProgramKeyState: Sendable {
     /// One instance's statement about one key.

@@ -1,9 +1,10 @@
+import LabEvents
+import Verdicts
 import YAMLFiles
 import Basics
 import ClusterModel
 import Clusters
 package import Faults
-import Verdicts
 import Workloads
 
 package struct UnfitExperiment: ExitCoded {

@@ -1,4 +1,3 @@
-import Checkers
 import Histories
 package import YAMLFiles
 import ClusterCommands

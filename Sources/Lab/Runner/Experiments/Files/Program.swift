@@ -3,6 +3,7 @@ package import ClusterModel
 import Clusters
 import Faults
 import Platform
+import TerminalText
 import Verdicts
 
 /// A program of the user, which runs beside the workload.

@@ -1,6 +1,6 @@
 import Basics
 package import Faults
-package import Verdicts
+package import LabEvents
 
 /// Everything about a run that follows from its experiment, its members and its seed.
 ///

@@ -1,9 +1,9 @@
+import LabEvents
 import Platform
 import ClusterModel
 import Clusters
 import Faults
 import TerminalText
-import Verdicts
 
 /// The failures and the maintenance that an assessment takes a cluster through, in their order.
 struct AssessmentSteps {

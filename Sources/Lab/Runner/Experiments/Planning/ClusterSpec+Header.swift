@@ -1,5 +1,6 @@
+import LabEvents
 import Platform
-import Verdicts
+import TerminalText
 import Checkers
 import ClusterModel
 import Clusters

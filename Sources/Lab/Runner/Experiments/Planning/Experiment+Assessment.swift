@@ -1,9 +1,9 @@
 import Clusters
+import LabEvents
 import Platform
 import Basics
 package import ClusterModel
 import Faults
-import Verdicts
 
 extension Experiment {
     /// Fits the experiment to a cluster, and resolves its schedule.

@@ -1,4 +1,3 @@
-import Checkers
 import Histories
 import Verdicts
 import Workloads

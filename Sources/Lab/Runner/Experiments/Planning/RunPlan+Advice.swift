@@ -2,7 +2,6 @@ package import ClusterModel
 package import Histories
 import Clusters
 import Platform
-import Verdicts
 
 /// The file `advised.yaml` of an assessment, and the commands on its page.
 extension RunPlan {

@@ -1,3 +1,4 @@
+import Verdicts
 import YAMLFiles
 import Launchers
 import Supervision
@@ -8,7 +9,6 @@ package import Clusters
 package import Faults
 package import Histories
 import Platform
-import Verdicts
 import Workloads
 
 /// A run with nothing left to decide: its directory is made and says what will happen.

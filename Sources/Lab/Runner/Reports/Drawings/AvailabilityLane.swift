@@ -1,5 +1,5 @@
 import Histories
-import Verdicts
+import Timelines
 
 /// When one class of operation succeeded, and when it did not although clients were waiting.
 ///

@@ -1,4 +1,3 @@
-import Checkers
 import Documents
 import Histories
 import TerminalText

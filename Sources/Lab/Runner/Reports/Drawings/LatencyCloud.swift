@@ -1,6 +1,6 @@
 import Foundation
 import Histories
-import Verdicts
+import TerminalText
 
 /// The dots of the latency picture: every operation with a known end, thinned to what a page can hold.
 ///

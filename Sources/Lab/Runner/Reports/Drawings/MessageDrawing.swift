@@ -1,6 +1,7 @@
 import Documents
 import Faults
-import Verdicts
+import TerminalText
+import Timelines
 
 /// The space-time picture of messages: a lane for each member, time to the right, a line from where
 /// and when each message was sent to where and when it arrived.

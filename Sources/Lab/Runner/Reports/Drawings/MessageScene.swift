@@ -1,6 +1,6 @@
 import Checkers
 import Histories
-import Verdicts
+import Timelines
 
 /// The messages between members around the moment that matters most, as a simulated run recorded them.
 struct MessageScene {

@@ -1,5 +1,5 @@
 import Documents
-import Verdicts
+import TerminalText
 
 /// A picture over time: lanes below each other, names at the left, one axis.
 ///

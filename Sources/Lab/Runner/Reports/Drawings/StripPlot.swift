@@ -1,5 +1,5 @@
 import Documents
-import Verdicts
+import TerminalText
 
 /// The samples of one measure as dots, with a row for each fault and variant.
 ///

@@ -1,6 +1,6 @@
 import Histories
 import Foundation
-import Verdicts
+import TerminalText
 
 /// Round steps for an axis of time.
 enum Ticks {

@@ -1,4 +1,8 @@
+import Assessments
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 extension TimelineDrawing {

@@ -1,5 +1,8 @@
 import Faults
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 extension TimelineDrawing {

@@ -1,8 +1,9 @@
 import Basics
-import Checkers
 import Faults
 import Histories
-import Verdicts
+import LabEvents
+import TerminalText
+import Timelines
 
 extension TimelineDrawing {
     /// How long each operation took, on a logarithmic axis.
@@ -135,7 +136,8 @@ extension TimelineDrawing {
                 .array(
                     self.shownLeaders.prefix(Self.spanLimit).map {
                         .array([
-                            .integer($0.time.lowerBound), .string($0.member), .optional(report.timeline.terms[$0.term]),
+                            .integer($0.time.lowerBound), .string($0.member),
+                            .optional(report.timeline.terms[$0.term]),
                         ])
                     }
                 )

@@ -1,4 +1,7 @@
 import Checkers
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 extension TimelineDrawing {
@@ -93,7 +96,7 @@ extension TimelineDrawing {
 extension RunReport {
     /// The two actions that violate the expectation `exclusive`; empty if it is not violated.
     var exclusivityWitness: [ExclusivityCheck.Action] {
-        let check = self.judgement.course.program.exclusivity
+        let check = self.judgement.course.exclusivity
         return self.outcome.violations.contains { $0 == check.violation } ? check.witness : []
     }
 }

@@ -1,5 +1,8 @@
+import Assessments
 import Faults
-import Verdicts
+import LabEvents
+import TerminalText
+import Timelines
 
 extension TimelineDrawing {
     private typealias Point = (time: Int64, value: Int64)

@@ -1,6 +1,7 @@
 import Faults
+import LabEvents
 import TerminalText
-import Verdicts
+import Timelines
 
 extension TimelineDrawing {
     /// Whether members join, leave, or differ in role or store.

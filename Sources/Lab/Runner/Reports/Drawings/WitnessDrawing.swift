@@ -1,9 +1,9 @@
 import Documents
-import Checkers
 import Faults
 import Histories
+import LabEvents
 import TerminalText
-import Verdicts
+import Timelines
 
 /// The picture of a violation: a lane for each process, the witness marked A and B, time to scale
 /// within each stretch.

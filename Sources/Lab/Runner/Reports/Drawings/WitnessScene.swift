@@ -1,6 +1,4 @@
-import Checkers
 import Histories
-import Verdicts
 
 /// The operations around a violation: its witness, and what ran beside it on the same keys.
 struct WitnessScene {

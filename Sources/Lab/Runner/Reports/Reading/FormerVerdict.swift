@@ -1,6 +1,7 @@
 import Checkers
 import Faults
 import Foundation
+import Histories
 import Verdicts
 
 extension Expectations {
@@ -78,7 +79,7 @@ struct FormerVerdict: Decodable {
     /// What the checkers find is found again, if it is still there.
     var known: CheckOutcome {
         let violations = self.violations.map {
-            Checkers.Violation(name: $0.kind, sentence: $0.sentence)
+            Histories.Violation(name: $0.kind, sentence: $0.sentence)
         }
         return CheckOutcome(
             violations: violations.filter {

@@ -1,7 +1,8 @@
 import Basics
-import Checkers
 import Foundation
 package import Histories
+import LabEvents
+import Timelines
 import Verdicts
 
 /// The directory of a run, read back to tell it again.

@@ -1,9 +1,11 @@
+import Assessments
 import Basics
 import ClusterModel
 import Documents
 import Faults
 import Histories
-import Verdicts
+import TerminalText
+import Timelines
 
 /// The parts of a report about the endpoint of a control plane.
 struct EndpointWords {

@@ -1,7 +1,10 @@
+import Assessments
 import Documents
-import Checkers
 import Faults
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 /// The table with which a report opens: one row for each fault and operation.

@@ -1,7 +1,9 @@
 import Documents
 import Faults
 import Histories
-import Verdicts
+import LabEvents
+import TerminalText
+import Timelines
 
 extension OutageWords {
     var section: Section? {

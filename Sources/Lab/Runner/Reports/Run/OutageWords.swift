@@ -1,6 +1,9 @@
 package import Faults
-import Histories
-package import Verdicts
+package import Histories
+import LabEvents
+import TerminalText
+package import Timelines
+import Verdicts
 
 /// The cells of the outage table in words, the same in every form of the report.
 package struct OutageWords {

@@ -1,7 +1,10 @@
+import Assessments
 import Documents
 import Faults
 import Histories
+import LabEvents
 import TerminalText
+import Timelines
 import Verdicts
 
 /// What every form of a report says about the run as a whole.

@@ -1,6 +1,8 @@
 import Documents
 import Faults
 import Histories
+import LabEvents
+import TerminalText
 import Verdicts
 
 /// The figures of one restore in words, the same in every form of the report.

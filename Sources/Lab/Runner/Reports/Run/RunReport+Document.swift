@@ -1,7 +1,10 @@
+import Assessments
 package import Documents
-import Checkers
 import Faults
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 extension RunReport {

@@ -1,6 +1,10 @@
+import Assessments
 import Documents
 import Histories
 import Faults
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 extension RunReport {

@@ -1,6 +1,9 @@
 import Documents
 import Faults
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 /// The sections of the page that quote the run's files.

@@ -1,5 +1,4 @@
 import Documents
-import Verdicts
 
 package enum ReportForm: String, Sendable, CaseIterable {
     /// One offline page.

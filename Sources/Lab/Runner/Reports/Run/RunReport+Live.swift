@@ -1,8 +1,10 @@
 import Documents
-package import Checkers
+import Checkers
 import Basics
 import Faults
 package import Histories
+import LabEvents
+import Timelines
 import Verdicts
 
 extension RunReport {

@@ -1,7 +1,10 @@
-import Documents
 import Checkers
+import Documents
 import Faults
 import Histories
+import LabEvents
+import TerminalText
+import Timelines
 import Verdicts
 
 extension RunReport {

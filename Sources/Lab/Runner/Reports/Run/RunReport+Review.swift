@@ -1,6 +1,6 @@
+import Assessments
 import Documents
 import Histories
-import Verdicts
 
 /// The opening of an assessment's report, which is written for a reader who does not know the lab.
 extension RunReport {

@@ -1,6 +1,9 @@
+package import Assessments
 package import Checkers
 package import Faults
 package import Histories
+package import LabEvents
+package import Timelines
 package import Verdicts
 
 /// Everything that is said about a run, worked out once and rendered in several forms.

@@ -1,5 +1,5 @@
 import Faults
-import Verdicts
+import Histories
 
 /// The faults that make two variants incomparable as wholes, because one had them and the other did not.
 struct FaultMismatch: Sendable {

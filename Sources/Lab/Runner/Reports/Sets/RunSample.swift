@@ -1,6 +1,8 @@
 import Faults
 import Foundation
+package import Histories
 import TerminalText
+package import Timelines
 package import Verdicts
 
 /// A time that is measured for each fault.

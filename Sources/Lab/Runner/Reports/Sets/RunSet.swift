@@ -1,5 +1,6 @@
 import Faults
 import Foundation
+import Histories
 package import Verdicts
 
 /// Several runs that are reported together.

@@ -1,4 +1,4 @@
-import Verdicts
+import TerminalText
 
 /// The runs of a search that have one symptom.
 package struct SearchFinding: Sendable, Codable {

@@ -1,5 +1,6 @@
 import Documents
-import Verdicts
+import Histories
+import TerminalText
 
 /// The report of `tern explore`.
 struct SearchReport: SetResult {

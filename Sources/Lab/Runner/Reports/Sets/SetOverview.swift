@@ -1,5 +1,6 @@
 import Faults
-import Verdicts
+import Histories
+import Timelines
 
 /// Compares the variants of a set as wholes; each conclusive run gives one sample of each measure.
 struct SetOverview: Sendable {

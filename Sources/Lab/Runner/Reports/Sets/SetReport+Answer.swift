@@ -1,4 +1,7 @@
 import Faults
+import Histories
+import TerminalText
+import Timelines
 import Verdicts
 
 /// The words with which a set opens.

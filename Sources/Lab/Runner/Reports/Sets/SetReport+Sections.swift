@@ -1,5 +1,7 @@
 package import Documents
 import Faults
+import Histories
+import Timelines
 import Verdicts
 
 extension SetReport {

@@ -1,5 +1,6 @@
 import Faults
 import TerminalText
+import Timelines
 import Verdicts
 
 extension SetReport {

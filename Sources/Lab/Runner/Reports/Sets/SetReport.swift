@@ -1,4 +1,7 @@
 import Faults
+package import Histories
+import TerminalText
+import Timelines
 package import Verdicts
 
 /// The statistics and the verdict of a set of runs.

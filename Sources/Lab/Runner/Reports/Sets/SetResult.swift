@@ -1,6 +1,7 @@
 package import Documents
 import Foundation
-package import Verdicts
+package import Histories
+import TerminalText
 
 /// The report of a set of runs, or of a search.
 package protocol SetResult: Sendable {

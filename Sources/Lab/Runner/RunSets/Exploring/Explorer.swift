@@ -1,3 +1,4 @@
+import Histories
 import Runs
 package import Experiments
 import Basics
@@ -6,6 +7,7 @@ import Clusters
 import Faults
 import Platform
 package import Reports
+import TerminalText
 import Verdicts
 
 /// Runs the experiments of consecutive seeds, and groups their violations by symptom.

@@ -2,6 +2,7 @@ import Runs
 import Experiments
 import Launchers
 import Basics
+import TerminalText
 import Workloads
 import Histories
 import ClusterModel
@@ -11,7 +12,6 @@ import Foundation
 import Platform
 import Reports
 import Supervision
-import Verdicts
 
 /// The files of a finding that a bug report needs, without data, keys or passwords.
 struct FindingFolder {

@@ -1,7 +1,5 @@
-import Checkers
 import ClusterModel
 import Histories
-import Verdicts
 
 /// An issue of etcd whose evidence a violation has, in a release that has the issue.
 ///

@@ -1,7 +1,8 @@
 import ClusterModel
 import Faults
 import Histories
-import Verdicts
+import LabEvents
+import Timelines
 
 extension RunCourse {
     /// The first damage to the files of a store without checksums, after which it may do anything.

@@ -1,5 +1,4 @@
 import Basics
-import Checkers
 import ClusterModel
 import Clusters
 import Experiments

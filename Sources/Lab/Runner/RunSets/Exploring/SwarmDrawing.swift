@@ -1,8 +1,8 @@
 import Experiments
-import Verdicts
 import Basics
 import ClusterModel
 import Faults
+import Verdicts
 import Workloads
 
 /// Draws the experiment of one seed of a search.

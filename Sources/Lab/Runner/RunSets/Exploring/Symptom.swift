@@ -2,7 +2,9 @@ import Checkers
 import ClusterModel
 import Faults
 import Histories
+import LabEvents
 import Reports
+import Timelines
 package import Verdicts
 
 /// A failure of a run, reduced to the features by which a search groups its findings.

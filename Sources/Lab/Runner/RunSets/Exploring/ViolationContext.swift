@@ -2,7 +2,8 @@ import Checkers
 import ClusterModel
 import Faults
 import Histories
-import Verdicts
+import LabEvents
+import Timelines
 
 /// The facts of a violation and of its run by which known issues are told apart.
 struct ViolationContext {
@@ -183,7 +184,9 @@ struct ViolationContext {
     var showsFailedTransaction: Bool {
         let failures = self.history.operations.filter {
             $0.outcome == .fail && $0.call <= self.end && self.history.operationClass($0) == .write
-                && [.store(.compacted), .store(.futureRevision)].contains(self.history.errorKind(of: $0))
+                && [.store(.compacted), .store(.futureRevision)].contains(
+                    self.history.errorKind(of: $0)
+                )
         }
         if self.isKind(.failedTookEffect) {
             return failures.contains { self.witness.map(\.call).contains($0.call) }

@@ -1,12 +1,11 @@
 package import Experiments
-import Checkers
 import ClusterModel
 import ClusterCommands
 import Faults
 import Histories
+import LabEvents
 import Platform
 import Reports
-import Verdicts
 
 /// A finished run as the input of `tern replay` and `tern shrink`.
 package final class RecordedRun: Sendable {

@@ -1,9 +1,9 @@
 package import Experiments
 import ClusterCommands
 import Clusters
+import Histories
 import Platform
 package import Reports
-import Verdicts
 
 extension SetResult {
     @discardableResult

@@ -1,7 +1,7 @@
 package import Experiments
+import TerminalText
 import Workloads
 import Faults
-import Verdicts
 
 extension Experiment {
     /// The load that stays around faults when idle time is removed, in nanoseconds.

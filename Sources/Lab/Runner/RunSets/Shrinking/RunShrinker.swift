@@ -1,13 +1,13 @@
+import Histories
+import TerminalText
 import YAMLFiles
 import Runs
 import Experiments
-import Checkers
 package import ClusterModel
 import Clusters
 import Faults
 import Platform
 import Reports
-import Verdicts
 
 /// Searches for a smaller experiment that has the violation of a recorded run.
 package struct RunShrinker: Sendable {

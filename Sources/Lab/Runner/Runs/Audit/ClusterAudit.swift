@@ -1,15 +1,15 @@
-import Checkers
 import ClusterModel
 import Clusters
 import EtcdAPI
 import EtcdClient
 import Experiments
 import Faults
+import Histories
+import LabEvents
 import Launchers
 import LabPlatform
 import NIOPosix
 import Supervision
-import Verdicts
 
 /// Checks a healthy cluster as an operator would, and records an anomaly for each check that fails.
 ///

@@ -3,7 +3,7 @@ import EtcdClient
 import Faults
 import GRPCTransport
 import Histories
-import Verdicts
+import LabEvents
 
 /// Polls the endpoints of an existing cluster, and records its leaders and which endpoints answer.
 ///

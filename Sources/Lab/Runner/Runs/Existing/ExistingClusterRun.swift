@@ -5,9 +5,9 @@ package import ClusterModel
 import EtcdClient
 import Faults
 import Histories
+import LabEvents
 package import Reports
 import Supervision
-import Verdicts
 import Workloads
 
 /// A run against a cluster that the lab did not start.

@@ -1,11 +1,11 @@
-import Checkers
 import Basics
 import Clusters
 import EtcdAPI
+import Histories
 import Platform
 import Reports
 import Synchronization
-import Verdicts
+import TerminalText
 import WorkloadMessages
 
 /// Stops the load on an existing cluster before it raises the NOSPACE alarm, which would block all clients' writes.

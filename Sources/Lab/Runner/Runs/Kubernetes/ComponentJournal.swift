@@ -1,6 +1,6 @@
 import ClusterModel
+import LabEvents
 import Launchers
-import Verdicts
 
 /// Records the exits and restarts of Kubernetes components, the controller-managers' lease, and the endpoint's decisions.
 struct ComponentJournal {

@@ -1,6 +1,7 @@
 import Experiments
 import Histories
 import LabPlatform
+import Timelines
 import Verdicts
 import Workloads
 

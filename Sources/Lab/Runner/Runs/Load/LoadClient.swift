@@ -2,7 +2,6 @@ import EtcdAPI
 import EtcdClient
 import GRPCTransport
 import Histories
-import Verdicts
 import WorkloadMessages
 
 /// One client of the load: at most one operation open, always through the same member, from an

@@ -1,6 +1,5 @@
 import EtcdAPI
 import Histories
-import Verdicts
 import WorkloadMessages
 import Workloads
 

@@ -3,7 +3,6 @@ package import EtcdAPI
 import EtcdClient
 package import Histories
 import NIOCore
-import Verdicts
 package import WorkloadMessages
 
 /// The one place where the requests of a run's clients leave.

@@ -1,5 +1,5 @@
 import Histories
-import Verdicts
+import LabEvents
 import Workloads
 import WorkloadMessages
 import EtcdAPI

@@ -1,7 +1,8 @@
+import Histories
 import Launchers
 import Experiments
-import Checkers
 import LabPlatform
+import TerminalText
 import Workloads
 import ClusterModel
 import Clusters
@@ -9,7 +10,6 @@ import EtcdAPI
 import EtcdClient
 import NIOPosix
 import Supervision
-import Verdicts
 
 /// Adds and removes a learner that never starts, and checks the members' lists.
 ///

@@ -1,8 +1,8 @@
 import Experiments
 import Foundation
+import Histories
 import Platform
 import Reports
-import Verdicts
 
 /// A run as `tern ls` shows it.
 package struct RunSummary: Codable, Sendable, Hashable {

@@ -1,9 +1,9 @@
+import Assessments
 import Clusters
 import ClusterModel
 import Documents
 package import Experiments
 package import Reports
-import Verdicts
 
 package enum RunOutcomeText {
     /// The cost of each fault, the report's path, the command that repeats the run, and last the verdict.

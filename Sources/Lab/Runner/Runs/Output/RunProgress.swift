@@ -1,5 +1,5 @@
+import LabEvents
 import TerminalText
-import Verdicts
 
 package struct RunProgress: Sendable, Equatable {
     /// Nanoseconds since the load began, or after the load, since the recovery began.

@@ -1,4 +1,7 @@
+import Assessments
 import Clusters
+import Histories
+import LabEvents
 import Launchers
 package import Experiments
 import Glibc
@@ -9,7 +12,6 @@ import Faults
 import Platform
 package import Reports
 import Supervision
-import Verdicts
 import WorkloadMessages
 import Workloads
 

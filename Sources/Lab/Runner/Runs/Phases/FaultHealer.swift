@@ -1,10 +1,10 @@
 import Experiments
-import Checkers
 import Faults
+import Histories
 import LabPlatform
 import Launchers
 import Supervision
-import Verdicts
+import Timelines
 
 /// Ends the faults of a run, so that the store's recovery can be judged.
 struct FaultHealer: Sendable {

@@ -1,7 +1,7 @@
-import Verdicts
 import EtcdAPI
 import Histories
 import Synchronization
+import Verdicts
 import WorkloadMessages
 import Workloads
 

@@ -1,7 +1,8 @@
-import Checkers
+import Assessments
 import EtcdAPI
 import EtcdClient
-import Verdicts
+import Histories
+import LabEvents
 import WorkloadMessages
 
 /// Asks members for the hash of all their data up to one revision, and records the answers.

@@ -1,6 +1,7 @@
 import Experiments
 import EtcdAPI
 import Histories
+import LabEvents
 import LabPlatform
 import Verdicts
 import WorkloadMessages

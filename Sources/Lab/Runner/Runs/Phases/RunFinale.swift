@@ -1,8 +1,8 @@
 import Histories
-import Verdicts
 import Faults
 import Platform
 import LabPlatform
+import Verdicts
 import Workloads
 
 /// The end of a run: whether the cluster recovers, what every member then holds, and whether they

@@ -1,9 +1,9 @@
 import Experiments
 import Clusters
-import Checkers
 import ClusterModel
 import Faults
 import Histories
+import LabEvents
 import Supervision
 import Verdicts
 import Workloads

@@ -1,7 +1,7 @@
+package import LabEvents
 import Supervision
 import Clusters
 package import Experiments
-import Checkers
 import Basics
 package import ClusterModel
 import Faults
@@ -9,7 +9,8 @@ import Foundation
 import Histories
 import Platform
 import Reports
-package import Verdicts
+import TerminalText
+import Verdicts
 import WorkloadMessages
 import Workloads
 

@@ -1,6 +1,7 @@
 import Experiments
+import Histories
+import LabEvents
 import Launchers
-import Checkers
 import Platform
 import ClusterCommands
 package import ClusterModel
@@ -8,7 +9,6 @@ import Clusters
 import Faults
 import LabPlatform
 package import Supervision
-import Verdicts
 import WorkloadMessages
 
 /// A run's connection to the supervisor of its cluster, whose events it records.
@@ -108,7 +108,9 @@ package final class RunSupervision: Sendable {
         if !status.leader.isEmpty,
             self.session.recorder.inspect({ $0.events(of: LeaderEvent.self).isEmpty })
         {
-            self.session.recorder.record(LeaderEvent(member: status.leader, term: status.term, systemTerm: status.systemTerm))
+            self.session.recorder.record(
+                LeaderEvent(member: status.leader, term: status.term, systemTerm: status.systemTerm)
+            )
         }
         for service in status.services ?? [] where service.state == .failed {
             throw ControlError(

@@ -1,11 +1,10 @@
 import Experiments
+import LabEvents
 import Launchers
-import Checkers
 import Faults
 import Histories
 import LabPlatform
 import Supervision
-import Verdicts
 
 /// Carries out a schedule through the supervisor, which heals each fault when its time is over.
 ///

@@ -1,10 +1,10 @@
 import Faults
 import Basics
+import LabEvents
 import NIOPosix
 import Platform
 import Histories
 import Experiments
-import Checkers
 import ClusterModel
 import Clusters
 import EtcdAPI

@@ -1,7 +1,7 @@
 import Clusters
+import Histories
 import Launchers
 import Experiments
-import Checkers
 import ClusterModel
 import Faults
 import LabPlatform

@@ -1,11 +1,13 @@
 import Experiments
+import Histories
+import LabEvents
 import Launchers
-import Checkers
 import ClusterModel
 import Clusters
 import LabPlatform
 import Platform
 import Synchronization
+import TerminalText
 import Verdicts
 
 /// Records the events of a run's services, and tracks the claims of its programs.

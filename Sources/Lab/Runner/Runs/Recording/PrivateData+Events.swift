@@ -1,5 +1,5 @@
 import ClusterModel
-import Verdicts
+import LabEvents
 
 extension PrivateData {
     /// The recorder passes each event through this.

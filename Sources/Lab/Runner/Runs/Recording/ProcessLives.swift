@@ -1,6 +1,6 @@
+package import LabEvents
 package import Launchers
 package import Supervision
-package import Verdicts
 
 /// Follows the processes of a run's members from start to exit, to find their crashes.
 package struct ProcessLives {

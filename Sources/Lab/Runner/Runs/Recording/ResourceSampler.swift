@@ -1,3 +1,4 @@
+import LabEvents
 import Launchers
 import Clusters
 import Experiments
@@ -8,7 +9,6 @@ import HTTP
 import NIOCore
 import NIOPosix
 import Supervision
-import Verdicts
 
 /// Records each member's use of resources from its status and its metrics, and prints the progress of operations.
 struct ResourceSampler {

@@ -1,8 +1,8 @@
-package import Checkers
 package import Faults
+package import Histories
+package import LabEvents
 import Platform
 import Synchronization
-package import Verdicts
 
 /// What is going on in a run right now, for the progress line and for deciding.
 package final class RunBoard: Sendable {

@@ -1,11 +1,10 @@
 import Clusters
+import LabEvents
 import Launchers
-import Checkers
 import ClusterModel
 import Faults
 import Histories
 import Supervision
-import Verdicts
 
 /// Writes what the supervisor tells into a run's history, and keeps the board up to date.
 actor RunEvents {
@@ -150,7 +149,11 @@ actor RunEvents {
         let origin = self.recorder.clock.origin
         if status.lacksLeader != true {
             self.recorder.record(
-                LeaderEvent(member: status.leader, term: status.term, systemTerm: status.systemTerm),
+                LeaderEvent(
+                    member: status.leader,
+                    term: status.term,
+                    systemTerm: status.systemTerm
+                ),
                 at: 0
             )
         }

@@ -1,10 +1,10 @@
 import ClusterModel
-import Checkers
 import Basics
 import EtcdAPI
 import Faults
 import Glibc
 package import Histories
+import LabEvents
 import Synchronization
 import Verdicts
 import WorkloadMessages

@@ -1,6 +1,7 @@
-package import Checkers
+import Checkers
 package import Faults
 package import Histories
+import LabEvents
 package import Verdicts
 
 /// Checks a history file while it grows, so that a run or the board's workload ends at its first violation.

@@ -1,8 +1,8 @@
 import Disks
 import Basics
+import LabEvents
 import Workloads
 import Experiments
-import Checkers
 import Histories
 import Launchers
 import Platform

@@ -10,6 +10,7 @@ import LabPlatform
 import Launchers
 import Platform
 import Supervision
+import Timelines
 import Verdicts
 
 /// The client program of a system, as the target of a run's load; each member of the first service has a route.
@@ -169,7 +170,8 @@ struct SystemTarget: LoadTarget {
         let answers = try await self.supervision.client.status().members.compactMap(\.observation)
         let claims = answers.filter { $0.role.map(RoleTracker.isLeader) ?? false }
         if self.system.hasTerms, let claim = claims.first(where: { $0.systemTerm == nil }) {
-            return "the service has terms: true, but the role of \(claim.member) comes without an integer term"
+            return
+                "the service has terms: true, but the role of \(claim.member) comes without an integer term"
         }
         let leaders = claims.count
         guard self.system.hasRoles, leaders != 1 else { return nil }

@@ -1,8 +1,8 @@
 import ClusterModel
 import Clusters
+package import LabEvents
 import Launchers
 import Platform
-package import Verdicts
 
 /// A `ContainerEvent` with its time on the monotonic clock.
 package struct ContainerRecord: Codable, Hashable, Sendable {

@@ -1,5 +1,5 @@
 import FoundationEssentials
-package import Verdicts
+package import LabEvents
 import YAMLFiles
 import Launchers
 import Basics

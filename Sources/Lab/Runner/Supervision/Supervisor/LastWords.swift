@@ -1,8 +1,8 @@
+import LabEvents
 import Launchers
 import FoundationEssentials
 import Platform
 import TerminalText
-import Verdicts
 
 /// The last relevant line in the log of a process that has exited.
 package enum LastWords {

@@ -1,6 +1,6 @@
 import Foundation
+package import LabEvents
 import Platform
-package import Verdicts
 
 /// A member's log, or a part of it, searched for fatal errors and symptoms.
 package struct MemberOutput {

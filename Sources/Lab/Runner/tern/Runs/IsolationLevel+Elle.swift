@@ -1,5 +1,4 @@
 import ArgumentParser
-import Checkers
 import Histories
 
 extension IsolationLevel {

@@ -1,3 +1,4 @@
+import Histories
 import Runs
 import RunSets
 import Experiments
@@ -6,7 +7,6 @@ import ClusterCommands
 import Foundation
 import Platform
 import Reports
-import Verdicts
 
 struct ReportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

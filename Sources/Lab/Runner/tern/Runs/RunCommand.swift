@@ -1,4 +1,5 @@
 import Experiments
+import Histories
 import RunSets
 import ArgumentParser
 import Board
@@ -8,7 +9,7 @@ import Faults
 import Platform
 import Reports
 import Runs
-import Verdicts
+import Timelines
 
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,10 +1,11 @@
 import Clusters
 import Experiments
+import Histories
 import RunSets
 import ArgumentParser
 import ClusterCommands
 import Reports
-import Verdicts
+import Timelines
 
 /// The options that make a set of runs.
 struct SetOptions: ParsableArguments {

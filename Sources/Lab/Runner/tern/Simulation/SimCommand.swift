@@ -1,10 +1,10 @@
 import Experiments
 import ArgumentParser
 import Glibc
+import Histories
 import Platform
 import Simulations
 import Simulator
-import Verdicts
 
 /// Runs clusters of the store in simulated time.
 struct SimCommand: AsyncParsableCommand {

@@ -1,6 +1,5 @@
 public import ArgumentParser
 import Simulator
-import Verdicts
 public import Workloads
 
 /// What may be fixed of a run whatever its seed says.

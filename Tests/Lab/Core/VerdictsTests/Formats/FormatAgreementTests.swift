@@ -1,4 +1,3 @@
-import Checkers
 import Histories
 import TestSupport
 import Testing
@@ -37,7 +36,9 @@ import Verdicts
             histories[name] = try text.map { try JepsenReader.read(Array($0.utf8)) }
             histories[name]?.start(from: "nil")
         }
-        histories["Porcupine"] = try planted.porcupine.map { try PorcupineReader.read(Array($0.utf8)) }
+        histories["Porcupine"] = try planted.porcupine.map {
+            try PorcupineReader.read(Array($0.utf8))
+        }
         return histories.mapValues { Judgement(of: $0, held: options).status.exitCode }
     }
 

@@ -1,6 +1,7 @@
-import Checkers
 import Basics
+import Checkers
 import Foundation
+import Histories
 import Testing
 import Verdicts
 

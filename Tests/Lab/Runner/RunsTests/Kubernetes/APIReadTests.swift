@@ -1,5 +1,5 @@
-import Checkers
 import Histories
+import LabEvents
 import Testing
 import Verdicts
 import Workloads

@@ -7,7 +7,6 @@ import NIOPosix
 import Runs
 import TLS
 import Testing
-import Verdicts
 import WorkloadMessages
 import Workloads
 

@@ -9,7 +9,6 @@ import Runs
 import Supervision
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite(.serialized) struct CorruptTests {
     private static let cluster = """

@@ -1,8 +1,8 @@
 import Faults
 import Histories
+import LabEvents
 import TestSupport
 import Testing
-import Verdicts
 
 @Suite struct IncidentTests {
     @Test(arguments: ["tern", "etcd"]) func `the cluster recovers from each incident`(

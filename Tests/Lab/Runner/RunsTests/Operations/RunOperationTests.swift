@@ -2,6 +2,7 @@ import Experiments
 import Clusters
 import Faults
 import Histories
+import LabEvents
 import Platform
 import Runs
 import TestSupport

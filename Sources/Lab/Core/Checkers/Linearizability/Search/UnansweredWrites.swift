@@ -1,3 +1,5 @@
+import Histories
+
 /// A register's writes of unknown outcome, in groups of equal ones, and how many of each an order has used.
 struct UnansweredWrites {
     /// How often and how late a write may take effect.

@@ -2,7 +2,7 @@ import Basics
 package import EtcdAPI
 import Foundation
 package import Histories
-package import Verdicts
+package import LabEvents
 package import Workloads
 
 /// Paged lists, and reads at a `resourceVersion`.

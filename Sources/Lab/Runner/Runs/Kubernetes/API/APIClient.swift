@@ -1,4 +1,3 @@
-import Verdicts
 package import Basics
 import EtcdAPI
 import Foundation

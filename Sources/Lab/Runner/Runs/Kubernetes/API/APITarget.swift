@@ -1,4 +1,5 @@
 import Experiments
+import Timelines
 import Workloads
 import Basics
 import ClusterModel
@@ -9,7 +10,6 @@ import NIOCore
 import NIOPosix
 import Supervision
 import TLS
-import Verdicts
 
 /// The apiservers of a run's cluster or their endpoint, as the target of its load.
 struct APITarget: LoadTarget {

@@ -1,0 +1,87 @@
+import Checkers
+import Faults
+import Histories
+package import LabEvents
+import Timelines
+package import Verdicts
+
+/// The figures with which a report opens; they never change its verdict.
+package struct Assessment: Sendable {
+    /// The cost of one fault or operation, in addition to its `FaultOutage`.
+    package struct Event: Sendable {
+        package let redundancy: Redundancy
+        /// The acknowledged writes that it rolled back or lost; nil if that is unknown.
+        package let lostWrites: Int?
+        /// Nil unless it hit instances of the user's program.
+        package let takeover: Takeover?
+    }
+
+    /// In the order of `RunCourse.faults`.
+    package let events: [Event]
+    package let notRun: [UnsupportedEvent]
+    package let samples: [(time: Int64, event: SampleEvent)]
+    package let roundTrips: [RoundTripEvent]
+    package let components: [ComponentCourse]
+    package let endpoint: EndpointCourse?
+    /// The judgement's remarks, without those that repeat `notRun`.
+    package let remarks: [String]
+    package let controllerGaps: [ControllerGap]
+    /// The planned steps of `schedule: assessment`; empty for other runs.
+    package let steps: [AssessedStep]
+    package private(set) var findings: [MeasuredFinding] = []
+    /// Nil unless there are such steps.
+    package private(set) var review: ClusterReview?
+
+    package init(of judgement: Judgement) {
+        let (course, history) = (judgement.course, judgement.course.history)
+        self.events = course.faults.map {
+            Event(
+                redundancy: Redundancy(after: $0, in: course),
+                lostWrites: judgement.writes(lostBy: $0),
+                takeover: Takeover(after: $0, in: course.program)
+            )
+        }
+        self.notRun = history.events(of: UnsupportedEvent.self).map(\.event)
+        self.samples = history.events(of: SampleEvent.self).sorted { $0.time < $1.time }
+        self.roundTrips = history.events(of: RoundTripEvent.self).map(\.event)
+        self.components = course.setup.components.map { ComponentCourse(of: $0, in: course) }
+        self.endpoint = EndpointCourse(of: course)
+        self.controllerGaps = ControllerGap.all(
+            among: self.components,
+            until: min(course.timeline.loadEnd, course.duration)
+        )
+        self.steps = history.events(of: AssessedStep.self).map(\.event)
+        let omissions = UnsupportedEvent.remarks(on: history)
+        self.remarks = judgement.remarks.filter { !omissions.contains($0) }
+        self.findings = MeasuredFinding.all(of: judgement, self)
+        if !self.steps.isEmpty { self.review = ClusterReview(of: judgement, self) }
+    }
+
+    /// The first sample of a database's size and the largest, in bytes.
+    package var databaseSize: (first: Int64, max: Int64)? {
+        let sizes = self.samples.compactMap(\.event.database)
+        return sizes.max().map { (sizes[0], $0) }
+    }
+}
+
+extension Judgement {
+    /// The number of acknowledged writes that the final reads miss; nil if it was not checked.
+    var missingWrites: LostWriteCount? {
+        let result = self.results.first { $0.name == .lostAcks && $0.isApplicable }
+        return result == nil || result?.status == .inconclusive
+            ? nil : self.checks.lostWrites.map { LostWriteCount($0, in: self.course.history) }
+    }
+
+    /// A history does not show which fault lost a write, so any loss makes the figure unknown.
+    fileprivate func writes(lostBy fault: FaultRecord) -> Int? {
+        if fault.isRestore {
+            return self.restores.first { $0.requestTime == fault.requestedStart }?.lostWrites.count
+        }
+        // The final reads alone miss a lost write that was overwritten later.
+        let isOrdered = self.results.contains {
+            [.linearizable, .lock].contains($0.name) && $0.isApplicable && $0.status == .holds
+        }
+        let keepsEveryWrite = self.checks.finalElements != nil
+        return (isOrdered || keepsEveryWrite) && self.missingWrites?.total == 0 ? 0 : nil
+    }
+}

@@ -1,0 +1,100 @@
+import Faults
+import Histories
+import LabEvents
+import TerminalText
+import Timelines
+
+extension ReviewEvidence {
+    var diskDraft: AnswerDraft {
+        let hasFollowers = self.course.initialVoters.count > 1
+        var draft = AnswerDraft(
+            .disk,
+            needing: hasFollowers ? Self.diskTopics : [.leaderDisk, .allDisks]
+        )
+        let trials = self.trials(.leaderDisk, .followerDisk, .allDisks)
+        let kills = trials.compactMap { trial in
+            self.kill(in: trial).map {
+                "In the step \"\(trial.step.title)\", \($0), which hides the effect of the disk."
+            }
+        }
+        let idle = trials.first { !$0.hasRequests }.map {
+            "The workload sent no request during the step \"\($0.step.title)\"."
+        }
+        draft.doubts = [kills.first, idle]
+        for (topic, role) in zip(Self.diskTopics, ["the leader", "a follower", "all members"]) {
+            // The steps after a kill or a failed recovery meet another cluster.
+            let ladder = self.attempts([topic]).prefix { self.kill(in: $0) == nil && !$0.hasFailed }
+                .filter { $0.isComplete && $0.hasRequests }
+            guard let top = ladder.last else { continue }
+            draft.figures.append("On \(role), \(self.limits(of: ladder, upTo: top)).")
+            if self.isHarmless(top), let lower = ladder.first(where: \.hasManyFailures) {
+                draft.doubts.append(
+                    "On \(role), requests failed with syncs of \(lower.syncText) but not of \(top.syncText), so the disk may not be the cause."
+                )
+            }
+        }
+        let shortest = trials.map { Int64($0.row.window.count) }.min()
+        draft.figures += [
+            "A request times out after \(SpanText.rounded(self.setup.clientTimeout)).",
+            shortest.map {
+                "A disk that stays slow for over \(SpanText.rounded($0)) may do more harm."
+            },
+        ]
+        return draft
+    }
+
+    /// The times without a known leader that a step caused, or that began during it.
+    private func vacancies(in trial: Trial) -> [Election] {
+        self.course.vacancies.filter {
+            $0.fault == trial.row.fault || trial.row.window.contains($0.time.lowerBound)
+        }
+    }
+
+    private func isHarmless(_ trial: Trial) -> Bool {
+        trial.row.failedRequests.total.failed == 0 && trial.failures.failed == 0
+            && self.vacancies(in: trial).isEmpty
+    }
+
+    /// The highest sync time without harm, and the lowest with many failed requests and with an election.
+    private func limits(of ladder: [Trial], upTo top: Trial) -> String {
+        let harm = self.hasLeader ? "neither failed requests nor elections" : "no failed requests"
+        let harmless = ladder.prefix(while: self.isHarmless)
+        var parts = harmless.suffix(1).map { "syncs of \($0.syncText) cause \(harm)" }
+        guard harmless.count < ladder.count else {
+            let outlastsRequests = top.syncTime > self.setup.clientTimeout
+            return parts[0] + (outlastsRequests ? ", so requests do not wait for them" : "")
+        }
+        let limit = "\(Figures.fixed(100 * Self.noticeableShare, 0))%"
+        if let first = ladder.first(where: \.hasManyFailures) {
+            parts.append("\(first.failureText) fail with syncs of \(first.syncText)")
+        } else {
+            parts.append("under \(limit) of requests fail with syncs of up to \(top.syncText)")
+        }
+        if let first = ladder.first(where: { !self.vacancies(in: $0).allSatisfy(\.isSameTerm) }) {
+            parts.append("the first election is at \(first.syncText)")
+        } else if let first = ladder.first(where: { !self.vacancies(in: $0).isEmpty }) {
+            parts.append("at \(first.syncText) there is a time without a known leader")
+        } else if self.hasLeader {
+            parts.append("there is no election up to \(top.syncText)")
+        }
+        return parts.joined(separator: "; ")
+    }
+}
+
+extension ReviewEvidence.Trial {
+    fileprivate var syncTime: Int64 { self.step.syncTime ?? 0 }
+    fileprivate var syncText: String { SpanText.rounded(self.syncTime) }
+    fileprivate var hasRequests: Bool { self.row.failedRequests.total.requests > 0 }
+
+    fileprivate var hasManyFailures: Bool {
+        max(self.failures.share, self.row.failedRequests.total.share)
+            >= ReviewEvidence.noticeableShare
+    }
+
+    /// The share in the table of events, unless only the workload's is noticeable.
+    fileprivate var failureText: String {
+        self.failures.share >= ReviewEvidence.noticeableShare
+            ? "\(self.failures.text) of requests"
+            : "\(self.row.failedRequests.total.text) of the workload's requests"
+    }
+}

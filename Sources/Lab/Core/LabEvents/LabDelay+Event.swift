@@ -1,0 +1,30 @@
+package import Faults
+package import Histories
+
+extension LabDelay: RunEvent {
+    package static let eventName = "delay"
+    /// Half the time after which an etcd that is left as it is calls an election: shorter delays cost
+    /// no more than their own length, and any machine that does other things has them.
+    private static let lengthMax: Int64 = 500_000_000
+
+    /// The event that tells of it; its time is one of the run's clock.
+    package var event: LabEvent { self.event(at: self.time) }
+
+    package var fields: [LabEvent.Field] { .present(["place": self.place, "length": self.length]) }
+
+    package init?(_ event: LabEvent) {
+        guard event.name == Self.eventName, let place = event["place"],
+            let length = event["length"].flatMap(Int64.init), length <= History.times.upperBound
+        else { return nil }
+        self.init(place: place, time: event.time, length: length)
+    }
+
+    package var start: Int64 { self.time - self.length }
+
+    /// Whether it makes a run inconclusive by itself.
+    package var isLong: Bool { self.length > Self.lengthMax }
+
+    package func sentence(on clock: LoadClock) -> String {
+        "The test harness delayed \(self.place) by \(SpanText.rounded(self.length)) at \(clock.moment(self.time))."
+    }
+}

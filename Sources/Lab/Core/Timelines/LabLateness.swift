@@ -1,0 +1,72 @@
+package import Faults
+import Histories
+import LabEvents
+
+/// When the lab itself held somebody up.
+package struct LabLateness: Sendable {
+    /// A time in which somebody always waited for the lab, and the longest of these delays.
+    private struct Stretch {
+        var time: Range<Int64>
+        var longest: LabDelay
+    }
+
+    /// What of some times was the lab's own doing.
+    package struct Share {
+        /// In nanoseconds.
+        package var length: Int64
+        package var longest: LabDelay
+    }
+
+    /// Apart from each other, ascending.
+    private var stretches: [Stretch] = []
+
+    /// Reads the `delay` events of a history.
+    init(in history: History) {
+        let delays = history.events(of: LabDelay.self).map(\.event).filter { $0.length > 0 }
+        for delay in delays.sorted(by: { $0.start < $1.start }) {
+            let end = self.stretches.count - 1
+            guard end >= 0, delay.start <= self.stretches[end].time.upperBound else {
+                self.stretches.append(Stretch(time: delay.start..<delay.time, longest: delay))
+                continue
+            }
+            let time = self.stretches[end].time
+            self.stretches[end].time = time.lowerBound..<max(time.upperBound, delay.time)
+            if delay.length > self.stretches[end].longest.length {
+                self.stretches[end].longest = delay
+            }
+        }
+    }
+
+    /// The longest delay; nil when the lab was never late.
+    package var longest: LabDelay? {
+        self.stretches.map(\.longest).max { $0.length < $1.length }
+    }
+
+    /// Whether a period of more than two seconds has a delay in most of its seconds.
+    package func isOverloaded(during time: Range<Int64>) -> Bool {
+        let second: Int64 = 1_000_000_000
+        let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
+        let delays = self.stretches[first...].prefix { $0.time.lowerBound < time.upperBound }
+        let lateSeconds = Set(delays.map { $0.time.upperBound / second }).count
+        return time.count > 2 * second && 2 * Int64(lateSeconds) * second > time.count
+    }
+
+    /// For how much of some times, apart from each other, the lab was late; nil when it was not.
+    package func share(of times: [Range<Int64>]) -> Share? {
+        var share: Share?
+        for time in times {
+            let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
+            for stretch in self.stretches[first...] {
+                guard stretch.time.lowerBound < time.upperBound else { break }
+                let part = stretch.time.clamped(to: time)
+                let before = share ?? Share(length: 0, longest: stretch.longest)
+                share = Share(
+                    length: before.length + part.upperBound - part.lowerBound,
+                    longest: stretch.longest.length > before.longest.length
+                        ? stretch.longest : before.longest
+                )
+            }
+        }
+        return share
+    }
+}

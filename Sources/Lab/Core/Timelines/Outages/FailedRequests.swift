@@ -1,0 +1,143 @@
+import Faults
+import Histories
+import LabEvents
+import TerminalText
+
+/// A number of requests, and how many of them failed or timed out.
+package struct RequestCount: Sendable, Hashable, Codable {
+    package var requests = 0
+    package var failed = 0
+    /// The sum of the requests' weights, in nanoseconds; see `LoadRequests.weighted`.
+    package var time: Int64?
+    package var failedTime: Int64?
+    /// The longest delay of the lab, if that may have caused the failures, in nanoseconds.
+    package var harnessDelay: Int64?
+
+    /// Whether `share` says nothing about the cluster.
+    package var isUnknown: Bool { self.harnessDelay != nil }
+
+    /// The weighted share of the failed requests, from 0 to 1.
+    package var share: Double {
+        guard let time = self.time, time > 0 else {
+            return Double(self.failed) / Double(max(1, self.requests))
+        }
+        return Double(self.failedTime ?? 0) / Double(time)
+    }
+
+    /// The share as `33.3%`, or a dash without requests.
+    package var text: String {
+        if self.requests == 0 { return "-" }
+        if self.failed == 0 { return "0%" }
+        if self.isUnknown { return "an unknown share" }
+        return self.share < 0.001 ? "under 0.1%" : "\(Figures.fixed(self.share * 100, 1))%"
+    }
+}
+
+extension Sequence<RequestCount> {
+    package var sum: RequestCount {
+        self.reduce(into: RequestCount()) { sum, count in
+            sum.requests &+= count.requests
+            sum.failed &+= count.failed
+            sum.time = (sum.time ?? 0) &+ (count.time ?? 0)
+            sum.failedTime = (sum.failedTime ?? 0) &+ (count.failedTime ?? 0)
+            if let delay = count.harnessDelay {
+                sum.harnessDelay = Swift.max(delay, sum.harnessDelay ?? 0)
+            }
+        }
+    }
+}
+
+/// The failed requests of a period.
+package struct FailedRequests: Sendable, Hashable {
+    /// The workload's, by the member that got them; "" if the history does not name it.
+    package var members: [String: RequestCount]
+    /// Those of an application with all endpoints; see `ApplicationView`.
+    package var application: RequestCount
+
+    package var total: RequestCount { self.members.values.sum }
+}
+
+/// Counts the failed requests of any period of the load.
+struct RequestIndex {
+    /// The times of some calls, ascending, and the running sums of their weights.
+    private struct Calls {
+        var times: [Int64] = []
+        var sums: [Int64] = [0]
+
+        mutating func add(_ time: Int64, weight: Int64) {
+            self.sums.append(self.sums[self.times.count] + weight)
+            self.times.append(time)
+        }
+
+        func weight(in time: Range<Int64>) -> Int64 {
+            self.sums[self.times.countInFront { $0 < time.upperBound }]
+                - self.sums[self.times.countInFront { $0 < time.lowerBound }]
+        }
+    }
+
+    private var calls: [String: (all: Calls, failed: Calls)] = [:]
+    private let application: ApplicationView
+    private let end: Int64
+    private let timeout: Int64
+    /// The delays of the lab that can make a request through a load balancer time out.
+    private let delays: [LabDelay]
+
+    init(_ requests: LoadRequests) {
+        self.timeout = requests.timeout
+        // A request on a new connection waits for the lab about five times.
+        self.delays = requests.history.events(of: LabDelay.self).map(\.event).filter {
+            requests.isBalanced && ($0.isLong || $0.length > requests.timeout / 5)
+        }
+        self.end = requests.workloadEnd ?? .max
+        self.application = ApplicationView(requests)
+        for (member, own) in requests.weighted(requests.sent.filter { !$0.isCanary }) {
+            var (all, failed) = (Calls(), Calls())
+            for (operation, weight) in own {
+                all.add(operation.call, weight: weight)
+                if requests.hasFailed(operation) { failed.add(operation.call, weight: weight) }
+            }
+            self.calls[member < 0 ? "" : requests.history.members[Int(member)]] = (all, failed)
+        }
+    }
+
+    /// The application's share leaves out the times in `others`, which belong to other faults.
+    func failures(calledIn time: Range<Int64>, less others: [Range<Int64>] = []) -> FailedRequests {
+        let counts = self.counts(calledIn: time, less: others)
+        let delays = self.delays.filter {
+            $0.time > time.lowerBound && $0.start &- self.timeout < min(time.upperBound, self.end)
+        }
+        func marked(_ count: RequestCount) -> RequestCount {
+            var count = count
+            if count.failed > 0 { count.harnessDelay = delays.map(\.length).max() }
+            return count
+        }
+        return FailedRequests(
+            members: counts.members.mapValues(marked),
+            application: marked(counts.application)
+        )
+    }
+
+    private func counts(calledIn time: Range<Int64>, less others: [Range<Int64>]) -> FailedRequests
+    {
+        FailedRequests(
+            members: self.calls.mapValues {
+                RequestCount(
+                    requests: $0.all.times.count(in: time),
+                    failed: $0.failed.times.count(in: time),
+                    time: $0.all.weight(in: time),
+                    failedTime: $0.failed.weight(in: time)
+                )
+            },
+            application: self.application.count(
+                in: others.gaps(in: time.clamped(to: Int64.min..<self.end))
+            )
+        )
+    }
+}
+
+extension [Int64] {
+    /// The number of times of an ascending list that lie in a period.
+    func count(in time: Range<Int64>) -> Int {
+        self.countInFront { $0 < time.upperBound } - self.countInFront { $0 < time.lowerBound }
+    }
+}

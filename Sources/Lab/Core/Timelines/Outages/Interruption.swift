@@ -1,0 +1,69 @@
+import Faults
+import Histories
+import LabEvents
+
+/// A time without a leader, or an outage.
+package protocol Interruption {
+    var time: Range<Int64> { get }
+    /// The parts of `time` with a quorum and without a restore, ascending.
+    var counted: [Range<Int64>] { get }
+    /// Whether the lab saw its end.
+    var isClosed: Bool { get }
+    /// The parts of `time` in which the lab cannot tell whether it lasted, ascending.
+    var unknown: [Range<Int64>] { get }
+    /// The resolution of its length, in nanoseconds.
+    var error: Int64 { get }
+    /// The time by which the resolution and the unknown parts can make it exceed the truth.
+    var uncertainty: Int64 { get }
+    /// Its least length if unknown time makes `length` the upper end of a range; otherwise nil.
+    var lowerEnd: Int64? { get }
+    /// The position of its fault in `RunCourse.faults`; nil if no fault explains it.
+    var fault: Int? { get }
+}
+
+extension Interruption {
+    /// The length that limits apply to, in nanoseconds.
+    package var length: Int64 { self.counted.length }
+    package var unknownLength: Int64 { self.unknown.length }
+}
+
+extension Array where Element: Interruption {
+    /// The elements of an ascending list that overlap a period.
+    package func overlapping(_ time: Range<Int64>) -> ArraySlice<Element> {
+        self[self.countInFront { $0.time.upperBound <= time.lowerBound }...]
+            .prefix { $0.time.lowerBound < time.upperBound }
+    }
+}
+
+/// What the lab can and cannot tell about the length of an interruption.
+extension RunCourse {
+    package static let unknownQuorum = "The lab cannot tell whether the cluster had a quorum."
+
+    /// Whether an overloaded machine is the only known cause.
+    package func isOverload(_ event: some Interruption) -> Bool {
+        event is Outage && event.fault == nil && self.vacancies.overlapping(event.time).isEmpty
+            && self.lateness.isOverloaded(during: event.time)
+    }
+
+    /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.
+    package var quorumDoubt: String? { self.availability == nil ? nil : Self.unknownQuorum }
+
+    package func harnessDoubt(during time: Range<Int64> = Int64.min..<Int64.max) -> String? {
+        if self.longDelay != nil { return "The lab itself was delayed." }
+        if self.faults.contains(where: {
+            $0.earlyEnd != nil && $0.window(until: self.duration).overlaps(time)
+        }) {
+            return "A fault ended at an unknown time."
+        }
+        let hasLostHost = self.timeline.members.contains {
+            $0.spans.contains { $0.state == .unreachable && $0.time.upperBound >= time.lowerBound }
+        }
+        // Through endpoints, an unreachable member is a finding. The loss of a host is noticed late.
+        return hasLostHost && self.availability == nil ? "The lab lost a host." : nil
+    }
+
+    /// The part of a period in which there was a quorum and the lab itself was late, in nanoseconds.
+    package func harnessDelay(in time: Range<Int64>) -> Int64 {
+        self.lateness.share(of: self.majority.pieces(of: time))?.length ?? 0
+    }
+}

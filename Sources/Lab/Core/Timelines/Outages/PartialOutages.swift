@@ -1,0 +1,77 @@
+import Histories
+
+/// The times in which one key was not served while others were, as after the loss of a shard.
+///
+/// The lab cannot tell whether an application needs that key, so they are unknown time of an outage.
+struct PartialOutages {
+    /// The shortest such time, and the time around a request in which its member must serve others.
+    private static let margin: Int64 = 500_000_000
+    /// The longest pause between two requests of one series.
+    private static let pauseMax: Int64 = 1_000_000_000
+    /// Fewer requests may only have had bad connections.
+    private static let requestsMin = 3
+
+    private var times: [Range<Int64>] = []
+
+    /// Transactions have none, because they wait for each other's keys in a healthy system.
+    init(of wanted: OperationClass, in requests: LoadRequests) {
+        let history = requests.history
+        guard !history.subject.hasRevisions, !history.hasValueTransactions else { return }
+        let attempts = requests.sent.filter { history.operationClass($0) == wanted }
+        let served = Dictionary(grouping: attempts.filter { $0.outcome == .ok }, by: \.member)
+        let byKey = Dictionary(grouping: attempts) { history.valueSteps(of: $0).first?.key }
+        for (key, own) in byKey where key != nil {
+            let unserved = own.filter {
+                requests.hasFailed($0) || requests.wait(of: $0).count > Self.margin
+            }
+            let amidAnswers = unserved.filter {
+                Self.hasAnswers(around: $0.call, in: served[$0.member] ?? [])
+            }
+            let answers = own.filter { $0.outcome == .ok }.map { $0.ret..<$0.ret + 1 }.merged
+            let calls = amidAnswers.map(\.call)
+            let series = Self.series(of: unserved.map(requests.wait)).flatMap(answers.gaps)
+            self.times += series.filter {
+                $0.count > Self.margin && calls.count(in: $0) >= Self.requestsMin
+            }
+        }
+        self.times = self.times.merged
+    }
+
+    /// Whether a member served a request just before a moment, and another just after it.
+    private static func hasAnswers(around moment: Int64, in served: [Operation]) -> Bool {
+        let next = served.countInFront { $0.call <= moment }
+        guard let before = served[..<next].last, let after = served[next...].first else {
+            return false
+        }
+        return before.call > moment - self.margin && after.ret < moment + self.margin
+    }
+
+    private static func series(of waits: [Range<Int64>]) -> [Range<Int64>] {
+        let joined = waits.map { $0.lowerBound..<$0.upperBound + self.pauseMax }.merged
+        return joined.map { $0.lowerBound..<$0.upperBound - self.pauseMax }
+    }
+
+    /// Adds these times to the outages of all keys, and joins those that they overlap.
+    func added(to answers: Acknowledgements, majority: MajorityTime) -> Acknowledgements {
+        var result = answers
+        for partial in self.times.parts(of: answers.load) {
+            let others = result.outages.overlapping(partial)
+            let additions = others.map(\.time).gaps(in: partial)
+            // Clients also fail for a moment at the edges of an ordinary outage.
+            guard additions.length > Self.margin else { continue }
+            let time = (others.map(\.time) + [partial]).merged[0]
+            let endsWithLoad = partial.upperBound > answers.load.upperBound - Self.margin
+            let joined = Outage(
+                time: time,
+                isClosed: !endsWithLoad && others.allSatisfy(\.isClosed),
+                counted: majority.pieces(of: time),
+                untried: others.map(\.untried).max() ?? 0,
+                unknown: (others.flatMap(\.unknown) + additions).merged,
+                breaks: (others.flatMap(\.breaks) + additions).merged,
+                partialLength: others.map(\.partialLength).reduce(additions.length, +)
+            )
+            result.outages.replaceSubrange(others.indices, with: [joined])
+        }
+        return result
+    }
+}

@@ -1,0 +1,89 @@
+package import Faults
+package import Histories
+import LabEvents
+
+/// The rule that a member of a user's service may exit when it is cut off, which etcd and `ternd` never do.
+package struct SelfFencing {
+    package enum Explanation {
+        case cutOff
+        /// Losses or delays may have exceeded the system's timeouts, which the lab does not know.
+        case possiblyCutOff
+    }
+
+    /// How long after a heal a member may still learn that it was expelled, in nanoseconds.
+    private static let grace: Int64 = 10_000_000_000
+
+    /// The final members to which the rule applies.
+    package let members: [String]
+    private let rosters: [(time: Int64, event: RosterEvent)]
+    private let faults: [FaultRecord]
+
+    package init(in history: History, faults: [FaultRecord]) {
+        self.rosters =
+            history.subject.allowsSelfFencing ? history.events(of: RosterEvent.self) : []
+        self.members = Self.members(in: self.rosters.last?.event.entries ?? [])
+        self.faults = faults
+    }
+
+    private static func members(in roster: [RosterEvent.Entry]) -> [String] {
+        roster.filter { !Self.isStore($0) }.map(\.member)
+    }
+
+    /// A user's service may also be called `tern`, but has no version.
+    private static func isStore(_ entry: RosterEvent.Entry) -> Bool {
+        entry.kind == "etcd" || entry.kind == "tern" && !entry.version.isEmpty
+    }
+
+    /// Nil unless a process ended without a fatal signal, while or soon after faults may have cut it off.
+    ///
+    /// The loss of another service excuses no panic, because the member may not depend on that service.
+    package func explanation(
+        forExitOf member: String,
+        signal: Int32?,
+        isPanic: Bool = false,
+        startedAt: Int64?,
+        at time: Int64
+    ) -> Explanation? {
+        let current = self.rosters.last { $0.time <= time } ?? self.rosters.first
+        let roster = current?.event.entries ?? []
+        guard Self.members(in: roster).contains(member) else { return nil }
+        if let signal, MemberCrash.fatalSignals[signal] != nil { return nil }
+        let since = max(startedAt ?? .min, time - Self.grace)
+        let recent = self.faults.filter { fault in
+            let end = fault.end ?? .max
+            return fault.requestedStart <= time && since < end
+        }
+        let services = Dictionary(grouping: roster, by: \.kind).values.map { $0.map(\.member) }
+            .filter { !isPanic || $0.contains(member) }
+        let states = recent.flatMap { fault in
+            services.map { Reachability(members: $0, under: recent, at: max(since, fault.start)) }
+        }
+        if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .cutOff }
+        let worstCases = states.map { Self.worstCase(of: $0, under: recent) }
+        return worstCases.contains { Self.isCutOff(member, from: $0) } ? .possiblyCutOff : nil
+    }
+
+    /// The state if every degraded link is silent, and every slowed member frozen.
+    private static func worstCase(
+        of state: Reachability,
+        under faults: [FaultRecord]
+    ) -> Reachability {
+        var state = state
+        for record in faults {
+            let fault = record.fault
+            if let link = fault.link, !link.effect.blocks {
+                state.silent.formUnion(record.links)
+            } else if fault.slowsMembers {
+                state.frozen.formUnion(record.resolved)
+            }
+        }
+        return state
+    }
+
+    /// Whether a member has lost the majority of a service, or its link to a member that has that majority.
+    private static func isCutOff(_ member: String, from service: Reachability) -> Bool {
+        guard !service.down.contains(member) else { return false }
+        return !service.reachesMajority(member)
+            || service.possibleLeaders.contains { !service.hear(member, $0) }
+    }
+}

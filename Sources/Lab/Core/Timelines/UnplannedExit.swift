@@ -1,0 +1,74 @@
+import Faults
+package import Histories
+import LabEvents
+import TerminalText
+
+/// The exit of a member or a Kubernetes component that the lab did not ask for.
+package struct UnplannedExit: Sendable, Hashable {
+    package var process: String
+    package var time: Int64
+    /// The exit status or the signal, in words; nil if it is unknown.
+    package var cause: String?
+    /// Nil unless the member may have been cut off, and is of a kind that may exit then.
+    package var selfFencing: SelfFencing.Explanation?
+
+    /// The members whose last unplanned exit may have been self-fencing, in order of name.
+    package static func fencedMembers(in history: History) -> [String] {
+        Dictionary(grouping: Self.all(in: history, faults: history.faults), by: \.process)
+            .values.compactMap(\.last).filter { $0.selfFencing != nil }.map(\.process).sorted()
+    }
+
+    /// All of a run, in order of time.
+    static func all(in history: History, faults: [FaultRecord]) -> [UnplannedExit] {
+        // These operations end a member without a signal event, or make it end itself.
+        let removals = faults.filter { $0.fault.has(.discardsData) }
+        let fencing = SelfFencing(in: history, faults: faults)
+        var starts: [String: Int64] = [:]
+        var signalled: Set<String> = []
+        var exits: [UnplannedExit] = []
+        for (time, event) in history.events(of: MemberStateEvent.self) {
+            switch event.state {
+            case .started:
+                signalled.remove(event.member)
+                starts[event.member] = time
+            case .stopping, .killed: if !event.isExternal { signalled.insert(event.member) }
+            // A member that was down before the recording began has an exit at time 0.
+            case .exited where !signalled.contains(event.member) && time > 0:
+                let isRemoved = removals.contains {
+                    ($0.isRestore || $0.resolved.contains(event.member))
+                        && $0.window(until: .max).contains(time)
+                }
+                guard !isRemoved else { continue }
+                var exit = Self(process: event.member, time: time, cause: event.detail)
+                exit.selfFencing = fencing.explanation(
+                    forExitOf: event.member,
+                    signal: event.signal,
+                    startedAt: starts[event.member],
+                    at: time
+                )
+                exits.append(exit)
+            default: break
+            }
+        }
+        for (time, event) in history.events(of: ComponentEvent.self)
+        where event.change == .exited || event.change == .lostLease {
+            exits.append(Self(process: event.component, time: time))
+        }
+        return exits.sorted { $0.time < $1.time }
+    }
+}
+
+extension [UnplannedExit] {
+    /// One sentence for each process.
+    package var sentences: [String] {
+        Dictionary(grouping: self, by: \.process).sorted { $0.key < $1.key }.map { name, exits in
+            let count = exits.count > 1 ? " \(Figures.count(exits.count)) times" : ""
+            let causes = Set(exits.compactMap(\.cause)).sorted().joined(separator: ", ")
+            let circumstance =
+                exits.allSatisfy { $0.selfFencing == .cutOff }
+                ? "after it was cut off" : "without a signal from the lab"
+            return "\(name) exited\(count) \(circumstance)"
+                + (causes.isEmpty ? "." : " (\(causes)).")
+        }
+    }
+}

@@ -1,0 +1,123 @@
+import Checkers
+package import Histories
+
+package struct ExpectationResult: Sendable, Hashable {
+    package var name: CheckName
+    package var expected: Limit
+    package var observed: Observation
+    package var status: RunStatus
+    /// The reason in one plain sentence; may be empty when it holds.
+    package var sentence: String
+    /// The same with names, values and times; empty when the sentence says it all.
+    package var detail: String
+    /// The counts that the result rests on, such as `38 watches, 9,114 events`.
+    package var evidence: String
+    /// False if the run has nothing that the check applies to.
+    ///
+    /// The status is then `holds`, but the expectation is not counted as met.
+    package var isApplicable = true
+    /// Whether `sentence` has the observed value already.
+    var statesFigure = false
+
+    package init(
+        name: CheckName = CheckName(key: ""),
+        expected: Limit = .yes,
+        observed: Observation,
+        status: RunStatus,
+        sentence: String = "",
+        detail: String = "",
+        evidence: String = ""
+    ) {
+        self.name = name
+        self.expected = expected
+        self.observed = observed
+        self.status = status
+        self.sentence = sentence
+        self.detail = detail
+        self.evidence = evidence
+    }
+}
+
+/// A checker makes its result with one of these, and `named` completes it.
+extension ExpectationResult {
+    /// The only way to a met expectation; the result is undecided if a count that it needs is zero.
+    static func met(_ evidence: [Evidence], observed: Observation = .yes, note: String = "") -> Self
+    {
+        let lack = evidence.first { $0.count == 0 && $0.ifNone != nil }?.ifNone
+        guard lack == nil, evidence.contains(where: { $0.count > 0 }) else {
+            return .undecided(lack ?? "", evidence: evidence)
+        }
+        return Self(observed: observed, status: .holds, sentence: note, evidence: evidence.text)
+    }
+
+    static func violated(
+        _ sentence: String,
+        witness: String,
+        observed: Observation = .no,
+        evidence: [Evidence] = []
+    ) -> Self {
+        Self(
+            observed: observed,
+            status: .violated,
+            sentence: sentence,
+            detail: witness,
+            evidence: evidence.text
+        )
+    }
+
+    static func undecided(
+        _ sentence: String,
+        detail: String = "",
+        observed: Observation = .undecided,
+        evidence: [Evidence] = []
+    ) -> Self {
+        Self(
+            observed: observed,
+            status: .inconclusive,
+            sentence: sentence,
+            detail: detail,
+            evidence: evidence.text
+        )
+    }
+
+    static func notApplicable(_ reason: String) -> Self {
+        var result = Self(observed: .remark(reason), status: .holds)
+        result.isApplicable = false
+        return result
+    }
+
+    /// The result of a verdict that is not valid.
+    init?(_ verdict: Verdict) {
+        switch verdict {
+        case .valid: return nil
+        case .invalid(let violation):
+            self = .violated(violation.sentence, witness: violation.detail)
+        case .unknown(let undecided): self = .undecided(undecided.sentence)
+        }
+    }
+
+    /// Turns a violation into an undecided result if there is a reason to doubt it.
+    func doubted(_ reason: String?) -> Self {
+        guard let reason, self.status == .violated else { return self }
+        var result = self
+        result.status = .inconclusive
+        result.sentence += " \(reason)"
+        return result
+    }
+
+    func statingFigure() -> Self {
+        var result = self
+        result.statesFigure = true
+        return result
+    }
+
+    func named(_ name: CheckName, expected: Limit = .yes) -> Self {
+        var result = self
+        result.name = name
+        result.expected = expected
+        if self.status == .inconclusive, self.sentence.isEmpty {
+            result.sentence = "The run has no evidence for \(name)."
+        }
+        return result
+    }
+}

@@ -1,0 +1,44 @@
+import Timelines
+
+/// A limit on the share of the load's requests that fail or time out.
+package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertible {
+    /// As it was written, such as `2.5%`.
+    package let description: String
+    private let partsPerMillion: Int
+
+    /// Nil unless the text is a percentage from 0% to 100%.
+    package init?(_ text: String) {
+        guard text.last == "%", let percent = Double(text.dropLast()), (0...100).contains(percent)
+        else { return nil }
+        self.description = text
+        self.partsPerMillion = Int((percent * 10_000).rounded())
+    }
+
+    var name: CheckName { .failedRequests }
+    var expected: ExpectationResult.Limit { .share(self) }
+
+    func check(_ course: RunCourse) -> ExpectationResult {
+        let total = course.failedRequests.total
+        let evidence = [
+            Evidence(
+                total.requests,
+                "request",
+                ifNone: "The load completed no request, so failures cannot be counted."
+            ),
+            Evidence(total.failed, "failure"),
+        ]
+        guard total.share > Double(self.partsPerMillion) / 1e6 else {
+            return .met(evidence, observed: .share(total))
+        }
+        let members = course.failedRequests.members.filter {
+            $0.value.failed > 0 && !$0.key.isEmpty
+        }
+        .sorted { $0.key < $1.key }.map { ", \($0.value.text) at \($0.key)" }
+        return .violated(
+            "Too many requests failed or timed out.",
+            witness: "The share was \(total.text) in all\(members.joined()). The limit is \(self).",
+            observed: .share(total),
+            evidence: evidence
+        ).doubted(course.harnessDoubt())
+    }
+}
