@@ -579,6 +579,7 @@ let package = Package(
             [
                 "Assessments", "Basics", "Checkers", "ClusterModel", "Documents", "Faults",
                 "Histories", "LabEvents", "Reports", "TerminalText", "Timelines", "Verdicts",
+                "Workloads",
             ],
             exclude: ["Snapshots"]
         ),

@@ -12,6 +12,11 @@ import Testing
         #expect(ErrorLabels().label(of: error, keys: ["s12"]) == label)
     }
 
+    @Test(arguments: ["not sent: the queue is full", "aborted by a conflict"])
+    func `a client's words do not pass for the lab's`(error: String) {
+        #expect(ErrorKind(ErrorLabels().label(of: error, keys: []), isOfEtcdAPI: false) == .other)
+    }
+
     @Test func `a counter in an error makes few labels`() {
         let labels = ErrorLabels()
         let all = Set((0..<200).map { labels.label(of: "attempt \($0)", keys: []) })

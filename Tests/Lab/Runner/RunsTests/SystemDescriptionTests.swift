@@ -73,6 +73,7 @@ import Testing
         ),
         (">>initialized']", "; sleep 60']\n      ready: {timeout: 1s}", "did not finish within 1s"),
         ("[\"role\"]", "7", "does not list \"role\""),
+        ("role: client", "terms: true", "terms needs the key role"),
         ("[east, west]", "[a, b, c, d]", "db has more zones than members"),
     ])
     func `a defective description fails the start`(

@@ -51,7 +51,7 @@ extension HistoryReader {
         }
         guard let verb else { throw Malformed("has a step with an unknown op") }
         guard let key else { throw Malformed("has a step without a key") }
-        guard verb.isWrite else { return ValueStep(verb, key: key) }
+        guard verb.needsValue else { return ValueStep(verb, key: key) }
         guard let value else { throw Malformed("has a write without a value") }
         return ValueStep(verb, key: key, value: value, expected: expected)
     }

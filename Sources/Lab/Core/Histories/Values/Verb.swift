@@ -29,6 +29,8 @@ public final class Verb: Hashable, Sendable {
     package let isWrite: Bool
     /// Whether it is a step of a transaction, as opposed to an operation of its own.
     package let isTransactional: Bool
+    /// Whether each of its steps in a file must have a value.
+    let needsValue: Bool
     package let result: Result
     let encoding: Encoding
     let requestWords: RequestWords
@@ -36,6 +38,7 @@ public final class Verb: Hashable, Sendable {
 
     package init(
         write name: String,
+        needsValue: Bool = true,
         result: Result = .nothing,
         isTransactional: Bool = false,
         encoding: Encoding = .steps,
@@ -43,6 +46,7 @@ public final class Verb: Hashable, Sendable {
     ) {
         self.name = name
         self.isWrite = true
+        self.needsValue = needsValue
         self.isTransactional = isTransactional
         self.result = result
         self.encoding = encoding
@@ -59,6 +63,7 @@ public final class Verb: Hashable, Sendable {
     ) {
         self.name = name
         self.isWrite = false
+        self.needsValue = false
         self.isTransactional = isTransactional
         self.result = result
         self.encoding = encoding

@@ -1,0 +1,29 @@
+import Faults
+import Testing
+
+@Suite struct RoleTermTests {
+    @Test func `the claimant with the highest term leads, whichever was seen last`() {
+        var tracker = RoleTracker()
+        tracker.take(.role("leader", term: 8), from: "a")
+        tracker.take(.role("leader", term: 7), from: "b")
+        #expect(tracker.leader == "a" && tracker.systemTerm == 8 && tracker.term == 1)
+        tracker.take(.role("leader", term: 9), from: "b")
+        #expect(tracker.leader == "b" && tracker.systemTerm == 9 && !tracker.mayBeStale)
+    }
+
+    @Test func `a new term of the same leader is an election, and a missing one is not`() {
+        var tracker = RoleTracker()
+        for term in [3, nil, 3] as [Int64?] { tracker.take(.role("leader", term: term), from: "a") }
+        #expect(tracker.term == 1)
+        tracker.take(.role("leader", term: 5), from: "a")
+        #expect(tracker.term == 2 && tracker.systemTerm == 5)
+    }
+
+    @Test func `a new claim does not inherit the term of an old one`() {
+        var tracker = RoleTracker()
+        tracker.take(.role("leader", term: 3), from: "a")
+        tracker.take(.down, from: "a")
+        tracker.take(.role("leader"), from: "a")
+        #expect(tracker.leader == "a" && tracker.systemTerm == nil)
+    }
+}
