@@ -17,7 +17,7 @@ struct UnitStatus: Sendable {
             throw ControlError("cluster \(directory.name) was deleted")
         }
         self.cluster = cluster
-        self.hosts = try await HostComparison.all(of: cluster)
+        self.hosts = try await HostComparison.all(of: cluster, isBrief: true)
         let empty = self.hosts.flatMap(\.emptyMembers)
         if cluster.protectsData, self.hosts.allSatisfy({ $0.failure == nil }),
             cluster.hasQuorum(without: empty)

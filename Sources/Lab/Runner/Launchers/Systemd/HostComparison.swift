@@ -5,7 +5,7 @@ import Clusters
 ///
 /// `tern status` prints them, and `tern up` removes them.
 package struct HostComparison: Sendable {
-    /// A host without members may be gone for good, and must not delay every command for long.
+    /// A host without members may be gone for good, and must not delay `tern status` for long.
     private static let formerHostLimit = Duration.seconds(5)
 
     package let installer: UnitInstaller
@@ -38,26 +38,25 @@ package struct HostComparison: Sendable {
 
     /// Examines all hosts at once; there are none unless the cluster has lasting units.
     ///
-    /// `newHost` is about to get a member, so it has as much time to answer as the hosts with members.
+    /// With `isBrief`, a host without members gets little time. Never change units on such a comparison.
     package static func all(
         of cluster: ResolvedCluster,
-        newHost: String? = nil
+        isBrief: Bool = false
     ) async throws -> [HostComparison] {
         guard cluster.hasLastingUnits else { return [] }
         return try await cluster.installers().map { installer in
-            Task<HostComparison, any Error> { await HostComparison(installer, newHost: newHost) }
+            Task<HostComparison, any Error> { await HostComparison(installer, isBrief: isBrief) }
         }.values()
     }
 
-    package init(_ installer: UnitInstaller, newHost: String? = nil) async {
-        let mayBeGone = installer.isFormer && installer.shell.name != newHost
+    package init(_ installer: UnitInstaller, isBrief: Bool = false) async {
         self.installer = installer
         do {
-            let limit = mayBeGone ? Self.formerHostLimit : .seconds(30)
+            let limit = isBrief && installer.isFormer ? Self.formerHostLimit : .seconds(30)
             self.compare(try await HostState(of: installer, within: limit))
         } catch {
             self.failure = (error as? ClustersError)?.reason ?? "\(error)"
-            self.isLost = mayBeGone
+            self.isLost = installer.isFormer
             if !self.isLost { self.isLost = await !installer.shell.isReachable() }
         }
     }

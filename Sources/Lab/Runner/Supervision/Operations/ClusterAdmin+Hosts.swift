@@ -8,10 +8,10 @@ extension ClusterAdmin {
     /// Finds the hosts that cannot be reached now, and corrects the unit files on the others.
     ///
     /// A host that has returned may lack changes, and may still run a member that was removed.
-    func prepareHosts(newHost: String?) async throws -> (lost: [String], changes: [ProbeResult]) {
+    func prepareHosts() async throws -> (lost: [String], changes: [ProbeResult]) {
         guard !self.isOwnedByRun else { return ([], []) }
         let cluster = await self.roster.cluster
-        let hosts = try await HostComparison.all(of: cluster, newHost: newHost)
+        let hosts = try await HostComparison.all(of: cluster)
         await self.roster.launchers.systemd?.noteLostHosts(hosts.lostHosts)
         let changes = try await self.roster.directory.convergeUnits(of: cluster, on: hosts)
         return (hosts.lostHosts, changes.map { .result("tern", $0) })

@@ -11,8 +11,7 @@ extension OperationDriver {
         let cluster = await self.admin.roster.cluster
         try await self.checkIsNotBusy(cluster, for: fault)
         if !fault.kind.traits.isDisjoint(with: [.addsMember, .discardsData, .changesVersion]) {
-            let added = action.members.first { cluster[$0] == nil }.flatMap(cluster.describedMember)
-            let (lost, changes) = try await self.admin.prepareHosts(newHost: added?.remoteHost)
+            let (lost, changes) = try await self.admin.prepareHosts()
             self.hosts = (lost, self.hosts.changes + changes)
         }
         // A refusal must not hide the repairs.

@@ -171,8 +171,14 @@ import Testing
             exits 0 units install lab.yaml
             tern exec ternctl put key kept
             await ssh host3 test -e $latest
+            # This host answers slowly, once, when its member is gone.
+            ssh host3 'cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl' <<'END'
+            #!/bin/sh
+            if [ ! -e /var/lib/etcd/member ] && echo "$*" | grep -q 'show.*timer' && mkdir /run/was-slow; then sleep 6; fi 2>/dev/null
+            exec /usr/bin/systemctl "$@"
+            END
             exits 0 remove n3 --yes
-            ssh host3 '! systemctl is-active tern-lab.backup.timer'
+            ssh host3 'test -d /run/was-slow && ! systemctl is-active tern-lab.backup.timer'
 
             exits 0 backup saved.db --yes
             # The lab still takes n2 for a running member.
