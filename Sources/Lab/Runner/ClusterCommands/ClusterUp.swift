@@ -68,11 +68,12 @@ package struct ClusterUp: Sendable {
                     exitCode: 64
                 )
             }
-            _ = try await directory.runningClient()
+            let before = try await directory.runningClient().status()
+            let wasUp = before.members.contains(where: \.process.state.hasProcess)
             try await self.resumeOperation(of: directory.cluster(), in: directory)
             try await self.converge(directory)
             let status = try await directory.fullStatus()
-            return Self.result(status, wasUp: true, since: begun)
+            return Self.result(status, wasUp: wasUp || !directory.isInstalled, since: begun)
         }
         let status = try await self.start(in: directory)
         return Self.result(status, wasUp: false, since: begun)

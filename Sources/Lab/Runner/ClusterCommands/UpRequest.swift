@@ -323,6 +323,7 @@ package struct UpRequest: Sendable {
                 links: self.links,
                 previous: previous
             )
+            options.installs = self.installs
             options.reservation = try spec.reservePorts(options)
             return (try spec.resolve(options), options.reservation)
         }

@@ -31,7 +31,9 @@ struct FileChange: Sendable {
         for (member, before) in zip(self.new.members, self.old.members)
         where self.new.hasBuiltInStore {
             let (store, former) = (self.new.store(of: member), self.old.store(of: before))
-            guard store.binary != former.binary, let wanted = MinorVersion(store.version),
+            let isCopied = self.new.executable(of: member) != store.binary
+            guard store.binary != former.binary || isCopied,
+                let wanted = MinorVersion(store.version),
                 let current = MinorVersion(former.version), wanted != current
             else { continue }
             // Until a member has restarted, the cluster still has its former version.
@@ -43,7 +45,7 @@ struct FileChange: Sendable {
                 } else if current.minor >= 6 {
                     "first run tern downgrade --binary \(ShellWord.quoted(store.binary)) -c \(self.new.name)"
                 } else {
-                    "a cluster cannot go back from that version, so keep \(former.binary) in the file"
+                    "a cluster cannot go back from that version, so keep a program of version \(current) in the file"
                 }
             throw ControlError(
                 "\(member.name) has version \(current), and the file asks for \(wanted); \(remedy)",
@@ -115,12 +117,6 @@ struct FileChange: Sendable {
             if binary != file.store(of: described).binary {
                 notes.append("note: \(member.name) stays on \(binary), to which it was upgraded")
             }
-        }
-        if cluster.copiesBinary != nil, cluster.isOrWasInstalled, cluster.stores == self.old.stores
-        {
-            notes.append(
-                "note: the hosts keep their copies of the store; tern upgrade replaces them"
-            )
         }
         return notes
     }

@@ -34,13 +34,14 @@ package struct InstalledUnits: Sendable {
 
     /// Writes the units that `directory` holds, with certificates and binaries, and enables them.
     ///
-    /// A host keeps its copy of a program unless the member's store differs from that in `previous`.
+    /// A host keeps its copy of a program that came from an upgrade, whose original may be gone.
     func install(from directory: ClusterDirectory, over previous: ResolvedCluster?) async throws {
         let cluster = self.cluster
         let withNewCopy = cluster.members.filter { member in
             let store = cluster.store(of: member)
             let former = previous?[member.name].flatMap { previous?.store(of: $0) }
-            return cluster.executable(of: member) != store.binary && store != former
+            let isInFile = cluster.original.stores.contains(store)
+            return cluster.executable(of: member) != store.binary && (isInFile || store != former)
         }
         _ = try await self.onEachHost { installer in
             guard !installer.isFormer else { return }

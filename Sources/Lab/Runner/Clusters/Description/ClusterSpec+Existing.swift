@@ -17,8 +17,9 @@ extension ClusterSpec {
             pinned.store.binary = self.store.binary ?? self.lastBinary(of: current)
         }
         var (file, problems) = try pinned.resolveAlone(options)
-        // The hosts keep their copies when the original on this machine is replaced.
-        if current.isOrWasInstalled, self.copiesBinary, self.store.version == nil,
+        // Until the next installation, the hosts keep their copies of a program that was replaced here.
+        if !options.installs, current.isOrWasInstalled, self.copiesBinary,
+            self.store.version == nil,
             file.binary == current.binary
         {
             file.version = current.version

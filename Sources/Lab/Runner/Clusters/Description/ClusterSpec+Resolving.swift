@@ -22,6 +22,8 @@ package struct ResolutionOptions: Sendable {
     package var needsBinary: Bool
     /// The suffix that makes a cluster under systemd temporary, for a run.
     package var runID: String?
+    /// Whether the units are about to be installed, which with `copyBinary` copies the program again.
+    package var installs = false
     /// How many open files a member of this machine can be allowed.
     package var openFilesMax = Machine.openFilesMax()
 

@@ -29,6 +29,7 @@ import Testing
             exits 0 down lab
             status_shows 'backup timer is stopped'
             exits 0 up lab
+            shows 'is up after'
             systemctl is-active tern-lab.backup.timer
             tern exec ternctl put key value
             exits 0 backup @latest --yes
@@ -154,6 +155,33 @@ import Testing
             grep -q /srv/etcd-$next /etc/systemd/system/tern-lab-n1.service
             release $later
             exits 64 units install lab.yaml
+            """#
+        )
+    }
+
+    @Test func `an installation copies a replaced program, unless it could not join`() async throws
+    {
+        try await TestBed.hosts.run(
+            #"""
+            build() {
+                printf '#!/bin/sh\n[ "$1" != --version ] || exec echo "etcd Version: %s"\nexec %s "$@"\n' "$1" "$TERN_ETCD" >store
+                chmod +x store
+            }
+            has_copy() { ssh host2 "$(ssh host2 systemctl show -p ExecStart tern-lab-n2 | grep -oP 'path=\K\S+')" --version | grep -q "$1"; }
+            build 3.4.23
+            hosts 'copyBinary: true' 'store: {kind: etcd, binary: ./store}' >lab.yaml
+            exits 0 units install lab.yaml
+            processes=$(on_hosts 'pgrep -x etcd')
+            build 3.6.1
+            exits 64 units install lab.yaml
+            shows 'one minor version at a time'
+            build 3.4.24
+            exits 0 up lab.yaml
+            has_copy 3.4.23
+            exits 0 units install lab.yaml
+            shows 'changes its release at its next start'
+            has_copy 3.4.24
+            [ "$(on_hosts 'pgrep -x etcd')" = "$processes" ]
             """#
         )
     }
