@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdClient
+import Foundation
 import NIOPosix
 import Synchronization
 import Testing
@@ -45,9 +46,11 @@ import TestSupport
             sortTarget: .value
         )
         let put = RequestOp(request: .requestPut(PutRequest(key: [1])))
-        let term = try await client.status(StatusRequest()).raftTerm
+        var term: UInt64 = 0
         var (count, took) = (1, Duration.zero)
         while took < .milliseconds(2_200) {
+            // An election during the shorter entries says nothing about the long one.
+            term = try await client.status(StatusRequest()).raftTerm
             let ranges = Array(repeating: RequestOp(request: .requestRange(range)), count: count)
             took = try await ContinuousClock().measure {
                 _ = try await client.txn(TxnRequest(success: [put] + ranges))
@@ -55,7 +58,10 @@ import TestSupport
             for member in fixture.members { _ = try await member.read("key/0") }
             count = Int(Double(count) * min(20, .seconds(2.6) / took)) + 1
         }
-        #expect(try await client.status(StatusRequest()).raftTerm == term)
+        let logs = try fixture.members.map {
+            try String(contentsOfFile: $0.logPath, encoding: .utf8).suffix(3_000)
+        }
+        #expect(try await client.status(StatusRequest()).raftTerm == term, "\(logs.joined())")
         await client.shutdown()
     }
 
