@@ -1,3 +1,4 @@
+import Checkers
 import Histories
 import Reports
 import Testing

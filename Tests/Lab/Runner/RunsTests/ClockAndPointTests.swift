@@ -1,3 +1,4 @@
+import LabEvents
 import Launchers
 import Experiments
 import ClusterModel

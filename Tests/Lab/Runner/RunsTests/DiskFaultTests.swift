@@ -1,6 +1,7 @@
 import Disks
 import Faults
 import Histories
+import LabEvents
 import Platform
 import TestSupport
 import Testing

@@ -1,4 +1,5 @@
 import Experiments
+import LabEvents
 import RunSets
 import ClusterModel
 import Faults

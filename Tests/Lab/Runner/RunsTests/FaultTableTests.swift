@@ -5,6 +5,7 @@ import Disks
 import Faults
 import Glibc
 import Histories
+import LabEvents
 import Platform
 import Runs
 import Supervision

@@ -2,6 +2,7 @@ import Experiments
 import Faults
 import Foundation
 import Histories
+import LabEvents
 import Runs
 import TestSupport
 import Testing

@@ -1,6 +1,7 @@
 import Experiments
 import Faults
 import Histories
+import LabEvents
 import Platform
 import Runs
 import TestSupport

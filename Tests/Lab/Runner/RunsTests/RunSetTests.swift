@@ -1,3 +1,4 @@
+import Histories
 import RunSets
 import Experiments
 import Faults

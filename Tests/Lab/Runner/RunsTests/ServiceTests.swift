@@ -1,5 +1,6 @@
 import Faults
 import Histories
+import LabEvents
 import Platform
 import Runs
 import TestSupport

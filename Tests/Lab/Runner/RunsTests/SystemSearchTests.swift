@@ -5,6 +5,7 @@ import Faults
 import RunSets
 import TestSupport
 import Testing
+import Verdicts
 
 /// The experiments that a search and an assessment plan for a system.
 @Suite struct SystemSearchTests {

@@ -20,7 +20,7 @@ struct Convergence: Sendable {
 
     /// Does all that is possible before it throws for a lost host or lost data.
     func run() async throws {
-        let units = try await UnitStatus(of: self.directory)
+        let units = try await UnitStatus(of: self.directory, isBrief: false)
         try await self.client.noteLostHosts(of: units)
         try await self.checkCanBegin(units)
         try await self.directory.convergeUnits(of: units.cluster, on: units.hosts).forEach(

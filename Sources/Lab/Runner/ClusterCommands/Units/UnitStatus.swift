@@ -12,12 +12,13 @@ struct UnitStatus: Sendable {
     /// The members of an installed or remote cluster that had data, and have none now.
     let membersWithoutData: [String]
 
-    init(of directory: ClusterDirectory) async throws {
+    /// For `isBrief`, see `HostComparison.all`.
+    init(of directory: ClusterDirectory, isBrief: Bool = true) async throws {
         guard let cluster = try directory.cluster() else {
             throw ControlError("cluster \(directory.name) was deleted")
         }
         self.cluster = cluster
-        self.hosts = try await HostComparison.all(of: cluster, isBrief: true)
+        self.hosts = try await HostComparison.all(of: cluster, isBrief: isBrief)
         let empty = self.hosts.flatMap(\.emptyMembers)
         if cluster.protectsData, self.hosts.allSatisfy({ $0.failure == nil }),
             cluster.hasQuorum(without: empty)

@@ -81,18 +81,20 @@ extension ClusterDirectory {
         }
     }
 
-    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
-    private func attach() async throws {
+    private func startSupervisorIfNone() async throws {
         try await self.awaitStartingSupervisor()
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
+        guard !self.isSupervised else { return }
+        _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+    }
+
+    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
+    private func attach() async throws {
         do {
-            if !self.isSupervised {
-                _ = try await SupervisorProcess.start(in: self, ownership: .detached)
-            }
+            try await self.startSupervisorIfNone()
         } catch {
-            // Another command may have been faster.
-            try await self.awaitStartingSupervisor()
-            guard self.isSupervised else { throw error }
+            // Another command may have been faster. If it was interrupted, its supervisor exits again.
+            try await self.startSupervisorIfNone()
         }
         try await pollUntil(within: .seconds(3)) {
             let status = try await self.client.status()

@@ -1,6 +1,8 @@
+import Checkers
 import Histories
 import LabEvents
 import Testing
+import Timelines
 import Verdicts
 import Workloads
 

@@ -1,6 +1,7 @@
 import Basics
 import EtcdAPI
 import Histories
+import LabEvents
 import NIOCore
 import NIOHTTP1
 import NIOPosix

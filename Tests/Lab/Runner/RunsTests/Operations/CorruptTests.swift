@@ -4,6 +4,7 @@ import Clusters
 import Faults
 import Glibc
 import Histories
+import LabEvents
 import Platform
 import Runs
 import Supervision

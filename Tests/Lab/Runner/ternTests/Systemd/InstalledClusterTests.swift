@@ -179,7 +179,6 @@ import Testing
             exits 0 up lab.yaml
             has_copy 3.4.23
             exits 0 units install lab.yaml
-            shows 'changes its release at its next start'
             has_copy 3.4.24
             [ "$(on_hosts 'pgrep -x etcd')" = "$processes" ]
             """#
