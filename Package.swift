@@ -20,6 +20,9 @@ let strict: [SwiftSetting] = [
 /// Deterministic targets also have to acknowledge every unsafe expression (SE-0458).
 let pure = strict + [.strictMemorySafety()]
 
+/// For code that handles commands and configuration, but no request or packet: optimising it only slows the build.
+let withoutOptimisation = strict + [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+
 let nio: [Target.Dependency] = [
     .product(name: "NIOCore", package: "swift-nio"),
     .product(name: "NIOPosix", package: "swift-nio"),
@@ -61,10 +64,10 @@ func edge(
     )
 }
 
-/// An edge that only handles configuration, so that optimising it would only slow the build.
+/// An edge that is compiled `withoutOptimisation`.
 func unoptimised(_ path: String, _ dependencies: [Target.Dependency]) -> Target {
     let target = edge(path, dependencies)
-    target.swiftSettings = strict + [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+    target.swiftSettings = withoutOptimisation
     return target
 }
 
@@ -295,7 +298,7 @@ let package = Package(
                 "Supervision", "TerminalText", "Verdicts", "Workloads", "YAMLFiles",
             ]
         ),
-        edge(
+        unoptimised(
             "Lab/Runner/RunSets",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Experiments",
@@ -346,7 +349,7 @@ let package = Package(
                 "log.js", "ring.js",
             ].map { .embedInCode("Page/\($0)") }
         ),
-        edge(
+        unoptimised(
             "Lab/Runner/Supervision",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
@@ -354,7 +357,7 @@ let package = Package(
                 "Platform", "TerminalText", "TLS", "YAMLFiles",
             ] + nio
         ),
-        edge(
+        unoptimised(
             "Lab/Runner/ClusterCommands",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "Diagnostics", "Disks", "EtcdAPI",
@@ -372,7 +375,7 @@ let package = Package(
                 "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
-        edge(
+        unoptimised(
             "Lab/Runner/Simulations",
             [
                 "Basics", "Checkers", "Experiments", "Histories", "Platform", "Reports", "Runs",
@@ -391,7 +394,7 @@ let package = Package(
                 "Workloads", "YAMLFiles", arguments,
             ],
             path: "Sources/Lab/Runner/tern",
-            swiftSettings: strict
+            swiftSettings: withoutOptimisation
         ),
 
         .executableTarget(
