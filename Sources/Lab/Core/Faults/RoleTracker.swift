@@ -88,9 +88,9 @@ package struct RoleTracker: Sendable {
         self.lastLeader = leader
         self.lastSystemTerm = term
         self.term += 1
-        if let term, term > self.highestSystemTerm {
-            self.highestSystemTerm = term
-            self.mayBeStale = false
+        if let term, term != self.highestSystemTerm {
+            self.mayBeStale = term < self.highestSystemTerm
+            self.highestSystemTerm = max(term, self.highestSystemTerm)
         } else {
             self.mayBeStale = leader != member || !self.hasFollowed(leader)
         }

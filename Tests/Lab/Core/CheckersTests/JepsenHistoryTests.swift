@@ -55,8 +55,16 @@ import Verdicts
         let text = String(repeating: Self.call("write", "1") + Self.call("cas", "[1 2]"), count: 20)
         let history = try JepsenReader.read(Array(text.utf8))
         let check = RegisterCheck(of: history, search: LinearizabilitySearch(statesMax: 1))
-        let json = ImportedVerdict(CheckOutcome(), ImportedSummary(check), of: history).json
-        #expect(check.verdict.exitCode == 2 && json.contains("It stopped at key register"))
+        guard case .unknown(let doubt) = check.verdict else {
+            Issue.record("\(check.verdict)")
+            return
+        }
+        let verdict = ImportedVerdict(
+            CheckOutcome(undecided: [doubt]),
+            ImportedSummary(check),
+            of: history
+        )
+        #expect(verdict.json.contains(#""detail":"It stopped at key register"#))
     }
 
     @Test func `the witness of a stale read has both writes`() throws {

@@ -1,5 +1,7 @@
 import Faults
+import Histories
 import Testing
+import Timelines
 
 @Suite struct RoleTermTests {
     @Test func `the claimant with the highest term leads, whichever was seen last`() {
@@ -17,6 +19,30 @@ import Testing
         #expect(tracker.term == 1)
         tracker.take(.role("leader", term: 5), from: "a")
         #expect(tracker.term == 2 && tracker.systemTerm == 5)
+    }
+
+    @Test func `a claim in an old term is stale`() {
+        var tracker = RoleTracker()
+        tracker.take(.role("leader", term: 5), from: "a")
+        tracker.take(.down, from: "a")
+        tracker.take(.role("leader", term: 4), from: "b")
+        #expect(tracker.leader == "b" && tracker.mayBeStale)
+    }
+
+    @Test(arguments: [(5, 0), (7, 1)])
+    func `a leader's return is an election only in a new term`(term: Int, elections: Int) {
+        var run = TimedRun { time, _ in
+            (2_000..<6_000).contains(time) ? .error("down") : .write(term: 0)
+        }
+        run.history.header = [.init("system", "toy"), .init("subject", "terms")]
+        run.history.events[0].fields.append(.init("systemTerm", "5"))
+        run.leads("", 2, at: 2_100)
+        run.event(
+            "leader",
+            [("member", "n1"), ("term", "3"), ("systemTerm", "\(term)")],
+            at: 6_000
+        )
+        #expect(run.course.elections.count == elections && run.course.vacancies.count == 1)
     }
 
     @Test func `a new claim does not inherit the term of an old one`() {

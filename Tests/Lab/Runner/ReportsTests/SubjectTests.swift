@@ -51,8 +51,11 @@ import Verdicts
         )
     }
 
-    @Test(arguments: [("majorityQuorum", "weightedQuorum"), (#""verb":"add""#, #""verb":"pop""#)])
-    func `an unknown fact or verb is refused`(old: String, new: String) {
+    @Test(arguments: [
+        ("majorityQuorum", "weightedQuorum"), (#""verb":"add""#, #""verb":"pop""#),
+        (#""verb":"add""#, #""verb":"list""#),
+    ])
+    func `an unknown fact or a wrong verb is refused`(old: String, new: String) {
         #expect(throws: HistoryError.self) { try self.history(replacing: old, with: new) }
     }
 }

@@ -34,13 +34,13 @@ import Verdicts
             return {"values": elements}
         for line in sys.stdin:
             request = json.loads(line)
-            with open("state.json", "a+") as file:
-                fcntl.flock(file, fcntl.LOCK_EX)
-                file.seek(0)
-                state = json.loads(file.read() or '{"leader": null, "term": 0}')
+            with open("lock", "a") as lock:
+                fcntl.flock(lock, fcntl.LOCK_EX)
+                state = json.load(open("state")) if os.path.exists("state") else {"leader": None, "term": 0}
                 result = answer(request, state)
-                file.truncate(0)
-                json.dump(state, file)
+                with open("state.new", "w") as file:
+                    json.dump(state, file)
+                os.replace("state.new", "state")
             print(json.dumps({"id": request["id"], "outcome": "ok", **result}), flush=True)
         """
 

@@ -48,6 +48,14 @@ extension HistoryWriter {
 extension HistoryReader {
     /// Takes the step of an invocation out of the columns for etcd's requests.
     mutating func version7Step(_ line: HistoryLine) throws -> ValueStep {
+        let step = try self.takeStep(line)
+        if let verb = line.verb, verb != step.verb {
+            throw Malformed("has the verb \(verb.name), but the request of a \(step.verb.name)")
+        }
+        return step
+    }
+
+    private mutating func takeStep(_ line: HistoryLine) throws -> ValueStep {
         defer {
             self.history.steps.removeAll(keepingCapacity: true)
             self.history.comparisons.removeAll(keepingCapacity: true)

@@ -113,6 +113,9 @@ struct RoleClaims: LeaderEvidence {
 
     private func continues(_ old: LeaderSpan, as new: LeaderSpan?) -> Bool {
         guard let new, new.member == old.member else { return false }
+        if let before = self.reportedTerms[old.term], let after = self.reportedTerms[new.term] {
+            return before == after
+        }
         return self.staleClaims.original(of: new.term) == self.staleClaims.original(of: old.term)
     }
 

@@ -17,6 +17,10 @@ struct OrderChecker: Checker {
             return failure
         }
         let (history, load) = (course.history, self.load)
+        // Another tool's history has no load that the lab could count.
+        guard history.imported == nil else {
+            return .met([Evidence(self.data.results.sweep.ok, "operation")])
+        }
         let unread = load.reads.failure("read", in: history)
         let unwritten = load.puts.failure(self.model.writeNoun, in: history)
         if unread ?? unwritten == nil, let failure = load.failedAction(in: history) {

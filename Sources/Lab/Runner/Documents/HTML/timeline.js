@@ -173,7 +173,7 @@ const show = (x, event) => {
   line("at", seconds(t, 3) + " s");
   const l = data.l.filter((v) => v[0] <= t).pop();
   const term = l && l[2] !== null ? `, term ${l[2]}` : "";
-    if (l) line("leader", l[1] ? l[1] + term : "none");
+  if (l) line("leader", l[1] ? l[1] + term : "none");
   const per = 1e9 / data.b;
   line("writes", Math.round(data.w[i] * per) + "/s");
   line(data.s ? "linearizable reads" : "reads", Math.round(data.r[i] * per) + "/s");
