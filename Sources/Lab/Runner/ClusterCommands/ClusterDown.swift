@@ -173,7 +173,7 @@ package struct ClusterDown: Sendable {
 
     private func stopInstalled(_ result: inout Result) async throws {
         let client = try await self.directory.runningClient()
-        let units = try await UnitStatus(of: self.directory)
+        let units = try await UnitStatus(of: self.directory, isBrief: false)
         try await client.noteLostHosts(of: units)
         // A full quota cannot be healed while members are down. The next start heals it.
         do { try await client.send(.heal(id: nil)) } catch let error as ControlError {

@@ -261,7 +261,11 @@ package struct ClusterUp: Sendable {
         }
         let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
         if self.request.installs, !cluster.hasForeignUnits {
-            try await InstalledUnits(cluster).install(from: directory, over: previous)
+            try await InstalledUnits(cluster).install(
+                from: directory,
+                over: previous,
+                isFromFile: self.request.hasFile
+            )
             self.progress(
                 "installed the units, which start at boot until tern units uninstall \(cluster.name)"
             )

@@ -24,6 +24,8 @@ package struct UpRequest: Sendable {
     /// Whether all disk faults are possible, or none; nil for those that need only syncs.
     package var allowsDiskFaults: Bool?
 
+    var hasFile: Bool { if case .spec = self.definition { true } else { false } }
+
     package init(_ spec: ClusterSpec) {
         self.init(definition: .spec(spec), source: spec.file)
     }

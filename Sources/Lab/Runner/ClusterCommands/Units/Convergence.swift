@@ -87,7 +87,7 @@ struct Convergence: Sendable {
     /// The leader goes last, so that there is only one election.
     private func restartOutdatedMembers(_ before: UnitStatus) async throws {
         guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
-        let hosts = try await HostComparison.all(of: before.cluster)
+        let hosts = try await HostComparison.all(of: before.cluster, isBrief: true)
         let outdated = hosts.flatMap(\.membersToRestart)
         try await pollUntil(within: .seconds(5)) { try await !self.client.status().leader.isEmpty }
         let leader = try await self.client.status().leader

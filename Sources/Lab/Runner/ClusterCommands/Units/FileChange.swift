@@ -10,11 +10,17 @@ struct FileChange: Sendable {
 
     /// Throws if a member would start without its data, or not at all.
     func check() async throws {
-        let hosts = try await HostComparison.all(of: self.old)
+        let hosts = try await HostComparison.all(of: self.old, isBrief: true)
         if let problem = hosts.outdatedRecord { throw ControlError(problem) }
-        try self.checkReleases(awaitingRestart: hosts.flatMap(\.membersWithNewProgram))
+        try self.checkReleases(on: hosts)
         for (shell, members) in try self.new.hosts() {
             for member in members {
+                if self.getsNewCopy(member) {
+                    try await UnitInstaller(self.new, on: shell).copyProgram(
+                        of: member,
+                        isTrial: true
+                    )
+                }
                 guard let before = self.old[member.name], before != member else { continue }
                 try await self.checkDataHasMoved(from: before, to: member, on: shell)
                 if let obstacle = try await UnitInstaller(self.new, on: shell).obstacleToStarting(
@@ -26,19 +32,35 @@ struct FileChange: Sendable {
         }
     }
 
+    /// Whether its host is about to get another program, or another version of the same.
+    private func getsNewCopy(_ member: ResolvedMember) -> Bool {
+        let store = self.new.store(of: member)
+        let former = self.old[member.name].map(self.old.store(of:))
+        return self.new.executable(of: member) != store.binary && store != former
+    }
+
     /// A restart can take a member up by one minor version, but neither further nor back.
-    private func checkReleases(awaitingRestart: [String]) throws {
+    private func checkReleases(on hosts: [HostComparison]) throws {
         for (member, before) in zip(self.new.members, self.old.members)
         where self.new.hasBuiltInStore {
             let (store, former) = (self.new.store(of: member), self.old.store(of: before))
-            let isCopied = self.new.executable(of: member) != store.binary
-            guard store.binary != former.binary || isCopied,
+            guard store.binary != former.binary || self.getsNewCopy(member),
                 let wanted = MinorVersion(store.version),
                 let current = MinorVersion(former.version), wanted != current
             else { continue }
             // Until a member has restarted, the cluster still has its former version.
-            let running = awaitingRestart.isEmpty ? current.minor : current.minor - 1
-            if wanted.minor == running || wanted.minor == running + 1 { continue }
+            let running = (hosts.flatMap(\.replacedVersions).min() ?? current).minor
+            if wanted.minor == running { continue }
+            if wanted.minor == running + 1 {
+                // A package may have replaced the original without the user's knowledge.
+                let isRunning = hosts.flatMap(\.runningMembers).contains(member.name)
+                if isRunning || store.binary != former.binary { continue }
+                throw ControlError(
+                    "\(store.binary) went from version \(current) to \(wanted), and the stopped \(member.name) would start on it;"
+                        + " set store.binary to a program of version \(current), or to upgrade, to another path of this one",
+                    exitCode: 64
+                )
+            }
             let remedy =
                 if wanted > current {
                     "go up by one minor version at a time, and restart every member after each"
@@ -113,9 +135,18 @@ struct FileChange: Sendable {
                 notes.append("note: \(member.name) is not in the file, and stays a member")
                 continue
             }
-            let binary = cluster.store(of: member).binary
-            if binary != file.store(of: described).binary {
-                notes.append("note: \(member.name) stays on \(binary), to which it was upgraded")
+            let (store, wanted) = (cluster.store(of: member), file.store(of: described))
+            let isCopied = cluster.executable(of: member) != store.binary
+            if store.binary != wanted.binary {
+                notes.append(
+                    "note: \(member.name) stays on \(store.binary), to which it was upgraded"
+                )
+            } else if isCopied, let version = store.version, version != wanted.version {
+                notes.append(
+                    "note: \(member.name) stays on version \(version), to which it was upgraded"
+                )
+            } else if self.getsNewCopy(member), let version = store.version {
+                notes.append("note: \(member.name) gets version \(version) for its next start")
             }
         }
         return notes

@@ -34,13 +34,17 @@ package struct InstalledUnits: Sendable {
 
     /// Writes the units that `directory` holds, with certificates and binaries, and enables them.
     ///
-    /// A host keeps its copy of a program that came from an upgrade, whose original may be gone.
-    func install(from directory: ClusterDirectory, over previous: ResolvedCluster?) async throws {
+    /// Only the programs of a file are copied again, because only their versions have just been checked.
+    func install(
+        from directory: ClusterDirectory,
+        over previous: ResolvedCluster?,
+        isFromFile: Bool
+    ) async throws {
         let cluster = self.cluster
         let withNewCopy = cluster.members.filter { member in
             let store = cluster.store(of: member)
             let former = previous?[member.name].flatMap { previous?.store(of: $0) }
-            let isInFile = cluster.original.stores.contains(store)
+            let isInFile = isFromFile && cluster.original.stores.contains(store)
             return cluster.executable(of: member) != store.binary && (isInFile || store != former)
         }
         _ = try await self.onEachHost { installer in

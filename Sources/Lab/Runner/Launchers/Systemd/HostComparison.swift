@@ -29,6 +29,9 @@ package struct HostComparison: Sendable {
     package private(set) var outdatedMembers: [String] = []
     /// The running members whose next start would bring another release.
     package private(set) var membersWithNewProgram: [String] = []
+    /// The versions that they still run, as far as those are known.
+    package private(set) var replacedVersions: [MinorVersion] = []
+    package private(set) var runningMembers: [String] = []
     /// The running members whose next start would fail.
     private var membersWithoutProgram: [(name: String, program: String)] = []
     /// The members that have no WAL.
@@ -38,7 +41,7 @@ package struct HostComparison: Sendable {
 
     /// Examines all hosts at once; there are none unless the cluster has lasting units.
     ///
-    /// With `isBrief`, a host without members gets little time. Never change units on such a comparison.
+    /// With `isBrief`, a host without members gets little time. Its units must not be changed on that basis.
     package static func all(
         of cluster: ResolvedCluster,
         isBrief: Bool = false
@@ -95,6 +98,10 @@ package struct HostComparison: Sendable {
             else { continue }
             if found["empty"] != nil { self.emptyMembers.append(member.name) }
             if found["replaced"] != nil { self.membersWithNewProgram.append(member.name) }
+            if let version = MinorVersion(found["replaced"]) {
+                self.replacedVersions.append(version)
+            }
+            if found.hasProcess { self.runningMembers.append(member.name) }
             if let program = found["broken"] {
                 self.membersWithoutProgram.append((member.name, program))
             }

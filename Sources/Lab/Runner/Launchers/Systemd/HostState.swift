@@ -65,7 +65,8 @@ struct HostState: Sendable {
                 fi
                 [ -e "$process/exe" ] && [ ! "$process/exe" -ef "$1" ] || return 0
                 if ! next=$("$1" --version 2>&1); then echo "broken=$1"
-                elif [ "$("$process/exe" --version 2>&1)" != "$next" ]; then echo replaced=yes
+                elif [ "$("$process/exe" --version 2>&1)" != "$next" ]; then
+                    echo "replaced=$("$process/exe" --version 2>&1 | sed -n '1s/.* //p')"
                 fi
             }
             backups() {

@@ -175,12 +175,20 @@ import Testing
             build 3.6.1
             exits 64 units install lab.yaml
             shows 'one minor version at a time'
+            exits 0 units install lab
             build 3.4.24
             exits 0 up lab.yaml
             has_copy 3.4.23
             exits 0 units install lab.yaml
+            shows 'n2 gets version 3.4.24'
             has_copy 3.4.24
             [ "$(on_hosts 'pgrep -x etcd')" = "$processes" ]
+            build 3.3.9
+            exits 64 units install lab.yaml
+            exits 0 stop n2
+            build 3.5.1
+            exits 64 units install lab.yaml
+            shows 'the stopped n2'
             """#
         )
     }
