@@ -34,6 +34,7 @@ package struct RoleTracker: Sendable {
     private var lastPolls: [String: Int64] = [:]
     /// False for a command that fails on followers, as the health check of a primary does.
     private var printsOtherRoles = false
+    private var hasFailedBesideLeader = false
     private var lastLeader: String?
     private var lastSystemTerm: Int64?
     /// The term of each member's latest claim.
@@ -45,6 +46,9 @@ package struct RoleTracker: Sendable {
     package var leader: String? { self.claimants.last }
     /// The term that the leader has reported.
     package var systemTerm: Int64? { self.leader.flatMap { self.systemTerms[$0] } }
+
+    /// Whether a failed role command is this system's way to say "follower".
+    private var failsOnFollowers: Bool { self.hasFailedBesideLeader && !self.printsOtherRoles }
 
     package static func isLeader(_ role: String) -> Bool {
         ["leader", "primary", "master"].contains(role.lowercased())
@@ -64,7 +68,12 @@ package struct RoleTracker: Sendable {
             self.claimants.removeAll { $0 == member }
             self.restarted[member] = nil
             self.printsOtherRoles = true
+        case .unknown where self.claimants.contains(member) && !self.failsOnFollowers:
+            // The member may still lead, as one that misses a poll may.
+            self.silent.insert(member)
+            return
         case .unknown:
+            if self.leader != nil { self.hasFailedBesideLeader = true }
             self.claimants.removeAll { $0 == member }
             self.restarted[member]? += 1
         case .down:

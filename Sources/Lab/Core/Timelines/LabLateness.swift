@@ -42,11 +42,12 @@ package struct LabLateness: Sendable {
         self.stretches.map(\.longest).max { $0.length < $1.length }
     }
 
-    /// Whether a period of more than two seconds has a delay in most of its seconds.
-    package func isOverloaded(during time: Range<Int64>) -> Bool {
+    /// Whether a period of more than two seconds has a delay of some length in most of its seconds.
+    package func isOverloaded(during time: Range<Int64>, byAtLeast length: Int64 = 0) -> Bool {
         let second: Int64 = 1_000_000_000
         let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
         let delays = self.stretches[first...].prefix { $0.time.lowerBound < time.upperBound }
+            .filter { $0.longest.length >= length }
         let lateSeconds = Set(delays.map { $0.time.upperBound / second }).count
         return time.count > 2 * second && 2 * Int64(lateSeconds) * second > time.count
     }

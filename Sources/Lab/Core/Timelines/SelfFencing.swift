@@ -17,12 +17,14 @@ package struct SelfFencing {
     package let members: [String]
     private let rosters: [(time: Int64, event: RosterEvent)]
     private let faults: [FaultRecord]
+    private let runtimeErrors: [(time: Int64, event: MemberCrash)]
 
     package init(in history: History, faults: [FaultRecord]) {
         self.rosters =
             history.subject.allowsSelfFencing ? history.events(of: RosterEvent.self) : []
         self.members = Self.members(in: self.rosters.last?.event.entries ?? [])
         self.faults = faults
+        self.runtimeErrors = history.events(of: MemberCrash.self).filter(\.event.isRuntimeError)
     }
 
     private static func members(in roster: [RosterEvent.Entry]) -> [String] {
@@ -34,7 +36,7 @@ package struct SelfFencing {
         entry.kind == "etcd" || entry.kind == "tern" && !entry.version.isEmpty
     }
 
-    /// Nil unless a process ended without a fatal signal, while or soon after faults may have cut it off.
+    /// Nil unless a process ended without a fatal signal or a runtime error, while or soon after faults may have cut it off.
     ///
     /// The loss of another service excuses no panic, because the member may not depend on that service.
     package func explanation(
@@ -48,6 +50,9 @@ package struct SelfFencing {
         let roster = current?.event.entries ?? []
         guard Self.members(in: roster).contains(member) else { return nil }
         if let signal, MemberCrash.fatalSignals[signal] != nil { return nil }
+        if self.runtimeErrors.contains(where: { $0.time == time && $0.event.member == member }) {
+            return nil
+        }
         let since = max(startedAt ?? .min, time - Self.grace)
         let recent = self.faults.filter { fault in
             let end = fault.end ?? .max

@@ -1,7 +1,9 @@
 package import Checkers
+import Faults
 package import Histories
 import LabEvents
 import TerminalText
+import Timelines
 
 extension CheckOutcome {
     package var status: RunStatus {
@@ -40,6 +42,25 @@ extension CheckOutcome {
         guard plan.needsOnlyOne ? served.isEmpty : !unread.isEmpty else { return }
         let names = plan.needsOnlyOne ? "any endpoint" : unread.joined(separator: ", ")
         self.doubt(.noFinalRead, "No final read succeeded through \(names).")
+    }
+
+    /// Doubts a run in which a member of a system served reads at first, and fails its last final read.
+    mutating func requireReadableReplicas(in course: RunCourse) {
+        let history = course.history
+        guard !history.hasEtcdAPI, let label = history.labels.firstIndex(of: "final") else {
+            return
+        }
+        let finalReads = history.operations.filter { Int($0.label) == label && $0.member >= 0 }
+        for member in history.membersServingTogether(.read).sorted() {
+            let last = finalReads.last { history.members[Int($0.member)] == member }
+            guard let last, last.outcome != .ok, !course.faults.haveDamaged(member, at: last.call)
+            else { continue }
+            let error = history.labels[Int(last.error)].escapingControls
+            self.doubt(
+                .noFinalRead,
+                "\(member) served reads at first, but its final read ends with \"\(error)\"."
+            )
+        }
     }
 
     /// Doubts a run with too few successful operations, unless it shows a violation.

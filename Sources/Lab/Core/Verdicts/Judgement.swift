@@ -105,6 +105,7 @@ package final class Judgement: Sendable {
             outcome.doubt(.expectation, result.statement)
         }
         outcome.requireFinalReads(in: history)
+        outcome.requireReadableReplicas(in: course)
         let effects = FaultEffects(course.faults)
         if let doubt = effects.doubt { outcome.doubt(.faultNotVerified, doubt) }
         self.course = course

@@ -90,6 +90,31 @@ import Verdicts
         }
     }
 
+    @Test(
+        arguments: [
+            ("isolate db1", "db1", "panic: lost the quorum", true),
+            ("isolate db1", "db1", "panic: runtime error: index out of range", false),
+            ("move-leader db2", "db1", nil, true), ("move-leader db2", "db3", nil, false),
+            ("move-leader db2", "db1", "panic: no longer the leader", false),
+        ] as [(String, String, String?, Bool)]
+    )
+    func `a runtime error is never excused, and a hand-over excuses the old leader's orderly exit`(
+        fault: String,
+        member: String,
+        panic: String?,
+        isExcused: Bool
+    ) throws {
+        var crash = MemberCrash(member: member)
+        crash.exitStatus = 2
+        crash.isPanic = panic != nil
+        crash.firstLine = panic
+        let events = [
+            LeaderEvent(member: "db1", term: 1).event(at: 0), crash.event(at: 11 * Self.second),
+        ]
+        let verdict = Judgement(of: try self.history(under: fault, events), held: .unspoken)
+        #expect(verdict.outcome.violations.isEmpty == isExcused)
+    }
+
     @Test(arguments: [
         ("lossy db1 db2 90%", true), ("slow db1 db3 2s", true), ("slow-disk db1 5s", true),
         ("lossy db2 db3 90%", false), ("slow-disk db2 5s", false),

@@ -59,10 +59,10 @@ import Verdicts
             self.perform("put", step, outcome, ValueAnswer(matched: matches))
         }
 
-        mutating func read(_ values: String..., label: String = "read") {
+        mutating func read(_ values: String..., label: String = "read", outcome: Outcome = .ok) {
             let step = ValueStep(self.isSet ? .list : .read, key: self.history.symbols.intern("k"))
             let found = values.map { self.history.symbols.intern($0) }
-            self.perform(label, step, .ok, ValueAnswer(values: [found]))
+            self.perform(label, step, outcome, ValueAnswer(values: [found]))
         }
 
         func judgement(linearizable: Bool = true) -> Judgement {
@@ -72,6 +72,20 @@ import Verdicts
         }
 
         var kinds: [Violation.Kind] { self.judgement().outcome.violations.map(\.kind) }
+    }
+
+    @Test(arguments: [true, false])
+    func `a failed final read is a doubt if its member has served reads`(hasServed: Bool) {
+        var script = Script("set")
+        script.put("a")
+        for member in ["db1", hasServed ? "db2" : "db1", "db1"] {
+            script.member = member
+            script.read("a")
+        }
+        script.read("a", label: "final")
+        script.member = "db2"
+        script.read(label: "final", outcome: .fail)
+        #expect(script.judgement().status == (hasServed ? .inconclusive : .holds))
     }
 
     @Test func `a stale read is found among many writes of unknown outcome`() {

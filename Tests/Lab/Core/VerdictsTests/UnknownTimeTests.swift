@@ -55,6 +55,88 @@ import Verdicts
     }
 
     @Test(arguments: [0..<0, 2_000..<6_000] as [Range<Int64>])
+    func `a primary without its only standby leads while it acknowledges writes`(
+        failing: Range<Int64>
+    ) throws {
+        var run = self.system(failing: failing)
+        run.event("voters", [("members", "n1,n2")], at: 0)
+        try run.fault("isolate n2", ["n1>n2", "n2>n1"], 2_000..<6_000)
+        #expect(
+            try self.results(run, .newLeaderWithin, 2_000) == [
+                failing.isEmpty ? .holds : .inconclusive
+            ]
+        )
+    }
+
+    @Test(
+        arguments: [(.role("replica"), "a"), (.silent, "a"), (.unknown, nil)]
+            as [(RoleTracker.Answer, String?)]
+    )
+    func `a failed role command ends a claim only if it also fails on followers`(
+        follower: RoleTracker.Answer,
+        leader: String?
+    ) {
+        var tracker = RoleTracker()
+        tracker.take(.role("primary"), from: "a")
+        tracker.take(follower, from: "b")
+        tracker.take(.unknown, from: "a")
+        #expect(tracker.leader == leader)
+    }
+
+    @Test func `a restart has the failed requests until writes resume`() throws {
+        var run = self.system(failing: 2_000..<5_000)
+        try run.fault("restart n1", ["n1"], 2_000..<2_100)
+        #expect(run.course.outages.map(\.failedRequests.total.failed) == [150])
+    }
+
+    @Test(arguments: [(50, RunStatus.violated), (200, .inconclusive)])
+    func `only long delays of the lab put a whole outage in doubt`(
+        delay: Int64,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { time, _ in (2_000..<6_000).contains(time) ? .error("busy") : .write() }
+        for time in [2_500, 3_500, 4_500] as [Int64] {
+            run.event(
+                "delay",
+                [("place", "the canary"), ("length", "\(delay * Self.millisecond)")],
+                at: time
+            )
+        }
+        #expect(try self.results(run, .writeOutage, 2_000) == [status])
+    }
+
+    @Test func `aborts of the canary's writes are an outage`() {
+        var history = History()
+        history.header = [.init("system", "toy")]
+        let step = ValueStep(
+            .append,
+            key: history.symbols.intern("k"),
+            value: history.symbols.intern("v")
+        )
+        for tick in Int64(0)..<80 {
+            let time = tick * History.canaryInterval
+            let id = history.invoke(
+                process: History.firstCanaryProcess,
+                member: history.member("db1"),
+                label: 0,
+                steps: [step],
+                at: time
+            )
+            if (20..<60).contains(tick) {
+                history.complete(
+                    id,
+                    outcome: .fail,
+                    error: history.label(History.aborted),
+                    at: time + 1
+                )
+            } else {
+                history.complete(id, with: ValueAnswer(), at: time + 1)
+            }
+        }
+        #expect(RunCourse(of: history).writes.outages.map { $0.gap / Self.millisecond } == [4_000])
+    }
+
+    @Test(arguments: [0..<0, 2_000..<6_000] as [Range<Int64>])
     func `time without a claimant counts although the same member returns`(
         failing: Range<Int64>
     ) throws {

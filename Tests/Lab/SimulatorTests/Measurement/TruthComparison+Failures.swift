@@ -19,7 +19,7 @@ extension TruthComparison {
         let calls = sent.map(\.time.lowerBound)
         let load = (calls.min() ?? 0)..<((calls.max() ?? 0) + 1)
         var figures = [(time: load, found: self.course.failedRequests)]
-        figures += self.course.outages.map { ($0.window, $0.failedRequests) }
+        figures += self.course.outages.map { ($0.disruption, $0.failedRequests) }
         let workload = Dictionary(grouping: sent.filter { !$0.isCanary }, by: \.member)
         let members = Set(sent.map(\.member)).sorted()
         let lag = self.hasCanary ? History.canaryInterval : self.clientPauseMax

@@ -223,9 +223,9 @@ extension ClusterStates.State {
         !self.cluster.down.contains(member) && !self.cluster.frozen.contains(member)
     }
 
-    /// Whether cut links leave a member with at most half of the running voters, itself included.
+    /// Whether cut links leave a member with fewer than half of the running voters, itself included.
     fileprivate func isInMinority(_ member: String) -> Bool {
         let awake = self.cluster.awake
-        return 2 * awake.count { self.cluster.hear(member, $0) } <= awake.count
+        return 2 * awake.count { self.cluster.hear(member, $0) } < awake.count
     }
 }

@@ -35,6 +35,8 @@ package struct FaultOutage: Sendable, Hashable {
     package var fault: Int
     /// The time it is held responsible for, `FaultRecord.window`.
     package var window: Range<Int64>
+    /// The time of `failedRequests`: from the request of the fault until the service is back, or the next fault.
+    package var disruption: Range<Int64>
     /// Who led when it began, and what became of it.
     package var leadership: Leadership
     /// Whether the leader was among its targets; a fault on a follower can cause an election too.

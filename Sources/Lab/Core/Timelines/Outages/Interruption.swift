@@ -40,9 +40,11 @@ extension RunCourse {
     package static let unknownQuorum = "The lab cannot tell whether the cluster had a quorum."
 
     /// Whether an overloaded machine is the only known cause.
+    ///
+    /// Delays below the resolution of an outage cannot explain one of seconds.
     package func isOverload(_ event: some Interruption) -> Bool {
         event is Outage && event.fault == nil && self.vacancies.overlapping(event.time).isEmpty
-            && self.lateness.isOverloaded(during: event.time)
+            && self.lateness.isOverloaded(during: event.time, byAtLeast: History.canaryInterval)
     }
 
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.

@@ -49,8 +49,10 @@ struct OutageSearch {
         let history = requests.history
         self.attempts = requests.sent.compactMap { operation in
             let isAcknowledged = history.acknowledges(operation, as: wanted)
+            // The canary's keys are its own, so no other transaction explains its abort.
+            let isRefused = operation.isCanary && history.errorKind(of: operation) == .aborted
             guard history.operationClass(operation) == wanted,
-                isAcknowledged || requests.hasFailed(operation)
+                isAcknowledged || isRefused || requests.hasFailed(operation)
             else { return nil }
             let time = requests.wait(of: operation)
             let isUndated = operation.ret == .max && operation.completion <= operation.call

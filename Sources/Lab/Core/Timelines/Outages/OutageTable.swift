@@ -51,6 +51,7 @@ final class OutageTable {
             var row = self.row(
                 of: index,
                 elections: elections[index] ?? [],
+                outages: writes[index] ?? [],
                 others: overlaps[index].lost.merged
             )
             row.sharesFailures = overlaps[index].isShared
@@ -124,7 +125,12 @@ final class OutageTable {
     }
 
     /// A row without its outages.
-    private func row(of index: Int, elections: [Election], others: [Range<Int64>]) -> FaultOutage {
+    private func row(
+        of index: Int,
+        elections: [Election],
+        outages: [Outage],
+        others: [Range<Int64>]
+    ) -> FaultOutage {
         let fault = self.course.faults[index]
         let window = fault.window(until: self.end)
         let reach = self.reachEnd(of: window)
@@ -134,20 +140,21 @@ final class OutageTable {
                 ($0.isSameTerm ? 0 : 1, $0.length) < ($1.isSameTerm ? 0 : 1, $1.length)
             }
         let late = window.lowerBound + 5_000_000_000
+        let recovery = self.recovery(of: fault, before: reach)
+        let back = outages.map(\.time.upperBound).reduce(window.upperBound + (recovery ?? 0), max)
+        let disruption = min(fault.requestedStart, window.lowerBound)..<min(back, reach)
         return FaultOutage(
             fault: index,
             window: window,
+            disruption: disruption,
             leadership: self.leadership(under: fault, worst),
             vacancy: worst,
-            recovery: self.recovery(of: fault, before: reach),
+            recovery: recovery,
             catchUp: self.course.catchUps.time(after: fault, reach: reach),
             needsCatchUp: self.course.catchUps.isNeeded(after: fault, window: window),
             termsBurnt: Self.newTerms(in: Array(elections)),
-            errors: self.errors(within: window),
-            failedRequests: self.requests.failures(
-                calledIn: min(fault.requestedStart, window.lowerBound)..<window.upperBound,
-                less: others
-            ),
+            errors: self.errors(within: window.lowerBound..<disruption.upperBound),
+            failedRequests: self.requests.failures(calledIn: disruption, less: others),
             lateFailedRequests: late < window.upperBound
                 ? self.requests.failures(calledIn: late..<window.upperBound, less: others) : nil
         )

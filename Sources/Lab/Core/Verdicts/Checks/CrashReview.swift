@@ -8,8 +8,8 @@ import Timelines
 ///
 /// An excuse covers one member, one interval and the kinds of exit that its cause can have.
 struct CrashReview {
-    /// How long after a disk fault's heal a member may still exit because of it, in nanoseconds.
-    private static let diskGrace: Int64 = 2_000_000_000
+    /// How long after a disk fault's heal or a hand-over a member may still exit because of it, in nanoseconds.
+    private static let exitGrace: Int64 = 2_000_000_000
     /// How long a process may take to end after a signal, in nanoseconds.
     private static let signalGrace: Int64 = 30_000_000_000
 
@@ -37,6 +37,7 @@ struct CrashReview {
                 ? "the load had not begun"
                 : Self.excuse(crash, at: time, course.faults, history)
                     ?? Self.lostDependency(crash, at: time, course)
+                    ?? Self.handOver(crash, at: time, course)
             {
                 self.name(crash, at: course.clock.moment(time), excuse: excuse)
             } else if let error = crash.machineError {
@@ -201,6 +202,23 @@ struct CrashReview {
         return operation.fault.kind.damagesDisk || operation.fault.has(.rejoins) && isOrderly
     }
 
+    /// Some systems restart their old leader as a replica, but none may panic to that end.
+    private static func handOver(
+        _ crash: MemberCrash,
+        at time: Int64,
+        _ course: RunCourse
+    ) -> String? {
+        guard course.history.subject.allowsSelfFencing, !crash.isPanic, crash.fatalSignal == nil
+        else { return nil }
+        let isDeposed = course.faults.contains { fault in
+            let leader = course.timeline.lastLeader(upTo: fault.requestedStart)?.member
+            let end = (fault.end ?? time) + Self.exitGrace
+            return fault.isLeaderTransfer && leader == crash.member && fault.requestedStart <= time
+                && time <= end
+        }
+        return isDeposed ? "it handed over the leadership" : nil
+    }
+
     /// A store may give up without a dependency, but may not panic.
     private static func lostDependency(
         _ crash: MemberCrash,
@@ -209,7 +227,7 @@ struct CrashReview {
     ) -> String? {
         let isLost = course.faults.contains {
             $0.touches(course.history.dependencies) && $0.requestedStart <= time
-                && time - Self.diskGrace <= $0.end ?? time
+                && time - Self.exitGrace <= $0.end ?? time
         }
         return isLost && !crash.isPanic && crash.fatalSignal == nil
             ? "a dependency had a fault" : nil
@@ -245,7 +263,7 @@ struct CrashReview {
         if fault.fault.has(.cutsPower) { return fault.isStuck }
         // A process that was started after the heal has seen no error, and no error warrants SIGSEGV.
         let sawError = fault.fault.has(.failsDisk) && start < fault.requestedEnd ?? .max
-        return sawError && time <= end + Self.diskGrace && crash.signal != 11
+        return sawError && time <= end + Self.exitGrace && crash.signal != 11
     }
 
     /// The interval of a member's starts on an old disk, which the roster event of its replacement ends.

@@ -98,7 +98,8 @@ package struct TimeLimit: Checker {
                 evidence: evidence
             )
         }
-        guard let delay = course.lateness.share(of: event.counted) else {
+        let isClearWithoutDelays = event.length - event.uncertainty > self.limit
+        guard isClearWithoutDelays, let delay = course.lateness.share(of: event.counted) else {
             return violation.doubted("The excess is within the resolution of the measurement.")
         }
         // A delay that makes the whole run doubtful is reported separately.

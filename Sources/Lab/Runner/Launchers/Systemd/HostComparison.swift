@@ -1,5 +1,5 @@
 package import ClusterModel
-import Clusters
+package import Clusters
 
 /// The differences between the units that should run on one host and those that do.
 ///

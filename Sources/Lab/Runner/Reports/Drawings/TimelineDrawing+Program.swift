@@ -96,10 +96,7 @@ extension TimelineDrawing {
 extension RunReport {
     /// The two actions that violate the expectation `exclusive`; empty if it is not violated.
     var exclusivityWitness: [ExclusivityCheck.Action] {
-        guard self.judgement.outcome.violations.contains(where: { $0.kind == .exclusive }) else {
-            return []
-        }
-        let check = self.judgement.course.exclusivity
-        return self.outcome.violations.contains { $0 == check.violation } ? check.witness : []
+        let isViolated = self.outcome.violations.contains { $0.kind == .exclusive }
+        return isViolated ? self.judgement.course.exclusivity.witness : []
     }
 }
