@@ -89,7 +89,7 @@ import Verdicts
         #expect(run.course.outages.map(\.failedRequests.total.failed) == [150])
     }
 
-    @Test(arguments: [(50, RunStatus.violated), (200, .inconclusive)])
+    @Test(arguments: [(Int64(50), RunStatus.violated), (200, .inconclusive)])
     func `only long delays of the lab put a whole outage in doubt`(
         delay: Int64,
         status: RunStatus

@@ -1,4 +1,5 @@
 import Checkers
+import Histories
 import LabEvents
 import TerminalText
 import Timelines
