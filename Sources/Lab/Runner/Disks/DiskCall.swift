@@ -38,6 +38,14 @@ enum DiskCall {
     /// A change to directories that the lab cannot revert, such as a rename into or out of them.
     case irreversible
 
+    /// The file whose content or size it changes.
+    var changedFile: File? {
+        switch self {
+        case .write(let file, _, _), .allocate(let file, _), .truncate(let file, _): file
+        default: nil
+        }
+    }
+
     /// Whether it fails on a full disk.
     var needsSpace: Bool {
         switch self {

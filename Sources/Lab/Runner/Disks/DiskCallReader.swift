@@ -1,4 +1,3 @@
-import LabPlatform
 import CDiskCalls
 import Glibc
 import Platform
@@ -8,22 +7,21 @@ struct DiskCallReader {
     /// The most bytes that Linux writes in one call.
     private static let writeMax: Int64 = 0x7FFF_F000
 
-    /// Canonical paths.
-    let directories: [String]
-    /// Whether a file has unsynced changes, which a call can also reach through a hard link elsewhere.
-    let hasChanges: @Sendable (OpenFile.ID) -> Bool
+    let locator: FileLocator
+    /// Whether a file has unsynced changes, which a call can also reach after it has left the directories.
+    let hasChanges: @Sendable (FileID) -> Bool
 
     /// Nil for a call on another file, and for one that changes nothing.
     func read(_ call: tern_disk_call) -> DiskCall? {
         switch call.action {
         case .TERN_DISK_SYNC:
-            if let file = self.file(of: call, orDirectory: true) { return .sync(.file(file)) }
+            if let file = self.file(of: call) { return .sync(.file(file)) }
             // A process can hide its descriptors, as with PR_SET_DUMPABLE.
             let isHidden = access(Self.handle(of: call), F_OK) != 0 && errno == EACCES
             return isHidden ? .opaque : nil
         case .TERN_DISK_SYNC_MAPPING: return self.mappingSync(call)
         case .TERN_DISK_SYNC_FILE_SYSTEM:
-            let isOnDisk = self.directories.contains {
+            let isOnDisk = self.locator.directories.contains {
                 tern_disk_may_share_file_system($0, Self.handle(of: call))
             }
             return isOnDisk ? .sync(.disk(canFail: true)) : nil
@@ -40,20 +38,18 @@ struct DiskCallReader {
             guard call.length >= 0 else { return nil }
             return self.file(of: call).map { .truncate($0, size: Int(call.length)) }
         case .TERN_DISK_OPEN, .TERN_DISK_MAKE_DIRECTORY:
-            guard let path = Self.path(call.path, of: call), self.contains(path) else { return nil }
+            guard let path = self.path(call.path, of: call), self.contains(path) else { return nil }
             let creates = call.action == .TERN_DISK_MAKE_DIRECTORY || call.flags & O_CREAT != 0
             guard Files.exists(path) else { return creates ? .create(path) : nil }
             let truncates = call.flags & O_TRUNC != 0 && call.flags & O_EXCL == 0
             return truncates ? .truncate(path, size: 0) : nil
         case .TERN_DISK_DELETE:
-            guard let path = Self.path(call.path, of: call), self.contains(path) else { return nil }
+            guard let path = self.path(call.path, of: call), self.contains(path) else { return nil }
             return Files.exists(path) ? .delete(path) : nil
         case .TERN_DISK_RENAME:
-            guard let path = Self.path(call.path, of: call), Files.exists(path),
-                let destination = Self.path(call.destination, of: call),
-                [path, destination].contains(where: {
-                    self.contains($0) || self.directories.contains($0)
-                })
+            guard let path = self.path(call.path, of: call), Files.exists(path),
+                let destination = self.path(call.destination, of: call),
+                [path, destination].contains(where: self.locator.contains)
             else { return nil }
             // The only flag that keeps it a plain rename is RENAME_NOREPLACE.
             let isPlain = self.contains(path) && self.contains(destination) && call.flags & ~1 == 0
@@ -62,25 +58,29 @@ struct DiskCallReader {
     }
 
     private func contains(_ path: String) -> Bool {
-        self.directories.contains { path.hasPrefix("\($0)/") }
+        self.locator.contains(path) && !self.locator.directories.contains(path)
     }
 
     private func hasChanges(at path: String) -> Bool {
-        guard let id = OpenFile.ID(of: path) else { return false }
+        guard let id = FileID(of: path) else { return false }
         return self.hasChanges(id)
     }
 
-    private static func handle(of call: tern_disk_call) -> DiskCall.File {
+    static func handle(of call: tern_disk_call) -> DiskCall.File {
         "/proc/\(call.thread)/fd/\(call.descriptor)"
     }
 
-    private func file(of call: tern_disk_call, orDirectory: Bool = false) -> DiskCall.File? {
+    private func file(of call: tern_disk_call) -> DiskCall.File? {
         let handle = Self.handle(of: call)
-        guard let path = try? Files.destination(ofLink: handle), path.hasPrefix("/") else {
+        guard let shown = try? Files.destination(ofLink: handle), shown.hasPrefix("/") else {
             return nil
         }
-        let isInside = self.contains(path) || orDirectory && self.directories.contains(path)
-        return isInside || self.hasChanges(at: handle) ? handle : nil
+        return self.follows(handle, shownAs: shown, in: call.thread) ? handle : nil
+    }
+
+    private func follows(_ handle: String, shownAs shown: String, in thread: pid_t) -> Bool {
+        self.locator.path(of: handle, shownAs: shown, in: thread) != nil
+            || self.hasChanges(at: handle)
     }
 
     private func mappingSync(_ call: tern_disk_call) -> DiskCall? {
@@ -90,7 +90,7 @@ struct DiskCallReader {
         let length = (Int(call.length) + pageSize - 1) / pageSize * pageSize
         guard let mappings = SharedMapping.all(of: call.thread, within: start..<start + length)
         else { return .opaque }
-        let own = mappings.filter { self.contains($0.path) || self.hasChanges(at: $0.path) }
+        let own = mappings.filter { self.follows($0.handle, shownAs: $0.path, in: call.thread) }
         return own.isEmpty ? nil : .sync(.mappings(own))
     }
 
@@ -99,7 +99,7 @@ struct DiskCallReader {
         for index in 0..<max(0, call.length) {
             var request = call
             guard tern_disk_aio_descriptor(call, index, &request.descriptor) else { return .opaque }
-            if let file = self.file(of: request, orDirectory: true) { files.append(file) }
+            if let file = self.file(of: request) { files.append(file) }
         }
         return files.isEmpty ? nil : .asynchronous(files)
     }
@@ -124,20 +124,16 @@ struct DiskCallReader {
         return .write(file, range.clamped(to: 0..<size), .buffered)
     }
 
-    private static func path(_ argument: tern_disk_path, of call: tern_disk_call) -> String? {
+    private func path(_ argument: tern_disk_path, of call: tern_disk_call) -> String? {
         let process = "/proc/\(call.thread)"
         guard argument.address < 1 << 62 else { return nil }
         let start = Int(argument.address)
         guard let memory = OpenFile("\(process)/mem", flags: O_RDONLY),
             let bytes = try? memory.read(start..<start + Int(PATH_MAX))
         else { return nil }
-        var path = String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-        if !path.hasPrefix("/") {
-            let base = argument.directory == AT_FDCWD ? "cwd" : "fd/\(argument.directory)"
-            path = "\(process)/\(base)/\(path)"
-        }
-        guard let name = path.split(separator: "/").last else { return nil }
-        let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
-        return "\(Files.canonical(parent))/\(name)"
+        let path = String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+        let directory = argument.directory == AT_FDCWD ? "cwd" : "fd/\(argument.directory)"
+        let base = path.hasPrefix("/") ? "root" : directory
+        return self.locator.path(ofEntry: "\(process)/\(base)/\(path)")
     }
 }

@@ -34,11 +34,18 @@ package final class MemberDisk: Sendable {
         var wasReady = false
         var trap: FileCallTrap?
         var changes = UnsyncedChanges()
-        /// The number of the current process, to ignore the late syncs of an earlier one.
+        /// The number of the current process, to ignore the late writes of an earlier one.
         var process = 0
+        /// The number of the first process after the last power loss.
+        var firstPoweredProcess = 0
         /// The seed of a power loss that has begun; no call proceeds from then on.
         var outage: UInt64?
         var lastLoss: Result<PowerLoss, PlatformError>?
+
+        /// A sync that has begun completes after a kill, but not after a power loss.
+        func completesSyncs(of listener: Listener) -> Bool {
+            self.outage == nil && listener.process >= self.firstPoweredProcess
+        }
 
         /// The conditions that match, which are counted as hits.
         mutating func hit(by call: DiskCall, _ matches: (Condition) -> Bool) -> [Int: Condition] {
@@ -90,22 +97,46 @@ package final class MemberDisk: Sendable {
     package func start(_ plan: ProcessPlan, directories: [String]) async throws -> ChildProcess {
         let (child, descriptor) = try await self.interception.start(plan, through: self.tern)
         let listener = Listener(descriptor, process: self.state.withLock { $0.process })
-        let reader = DiskCallReader(directories: directories.map(Files.canonical)) { id in
+        let locator = FileLocator(directories: directories.map(Files.canonical))
+        let reader = DiskCallReader(locator: locator) { id in
             self.state.withLock { $0.changes.contains(id) }
         }
-        self.state.withLock { $0.directories = reader.directories }
-        self.outsideSyncs?.takeMarkers(of: reader.directories)
+        let wasSynced = self.outsideSyncs?.takeMarkers(of: locator.directories) ?? false
+        self.state.withLock { state in
+            state.directories = locator.directories
+            guard state.interception == .writes else { return }
+            state.changes.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
+        }
         DetachedThread.start {
             var call = tern_disk_call()
             while tern_disk_receive(listener.descriptor, &call) {
-                let own = reader.read(call)
-                if own == nil, [.TERN_DISK_SYNC, .TERN_DISK_SYNC_MAPPING].contains(call.action) {
-                    self.outsideSyncs?.note(call)
-                }
-                self.serve(own, id: call.id, thread: call.thread, listener)
+                self.receive(call, through: reader, listener)
             }
         }
         return child
+    }
+
+    private func receive(
+        _ call: tern_disk_call,
+        through reader: DiskCallReader,
+        _ listener: Listener
+    ) {
+        self.state.withLock { $0.changes.noteReturn(of: call.thread) }
+        let own = reader.read(call)
+        // The files of a caller that was killed meanwhile only seem to be hidden.
+        if case .opaque = own, !tern_disk_is_waiting(listener.descriptor, call.id) { return }
+        if own == nil, [.TERN_DISK_SYNC, .TERN_DISK_SYNC_MAPPING].contains(call.action) {
+            self.outsideSyncs?.note(call)
+        }
+        guard own == nil, call.action == .TERN_DISK_SYNC else {
+            return self.serve(own, id: call.id, thread: call.thread, listener)
+        }
+        // The file may be moved into the directories later.
+        let file = FileStatus(of: DiskCallReader.handle(of: call))
+        self.continueSync(call.id, listener) { changes in
+            let interval = changes.beginSync()
+            changes.endSync(of: file, through: interval)
+        }
     }
 
     /// Makes the changes before the first readiness durable, as the kernel's writeback does in a cluster of any age.
@@ -118,24 +149,23 @@ package final class MemberDisk: Sendable {
         }
     }
 
-    /// Completes a power loss; after any other end, the page cache keeps all changes.
+    /// Completes a power loss; after any other end, the changes stay unsynced in the page cache.
     package func processEnded() {
         self.state.withLock { state in
-            if let seed = state.outage {
-                let wasSyncedOutside =
-                    self.outsideSyncs?.takeMarkers(of: state.directories) ?? false
-                if wasSyncedOutside { state.changes.keepAllUntested() }
+            let wasSyncedOutside = self.outsideSyncs?.takeMarkers(of: state.directories) ?? false
+            if wasSyncedOutside { state.changes.keepAllUntested() }
+            state.changes.endProcess()
+            state.process += 1
+            if let seed = state.outage.take() {
                 var random = SeededRandom(seed: seed)
                 state.lastLoss = Result { () throws(PlatformError) in
                     try state.changes.lose(by: &random)
                 }
-                let paths = state.directories.flatMap(state.changes.untested.paths(in:))
-                state.untestedFiles = Set(paths).sorted()
+                state.untestedFiles = state.changes.untestedPaths
+                state.changes = UnsyncedChanges()
+                state.firstPoweredProcess = state.process
             }
             state.trap.take()?.disarm()
-            state.changes = UnsyncedChanges()
-            state.outage = nil
-            state.process += 1
         }
     }
 
@@ -159,7 +189,7 @@ package final class MemberDisk: Sendable {
     /// The number of calls that a fault has delayed or failed.
     package func hits(of id: Int) -> Int { self.state.withLock { $0.hits[id] ?? 0 } }
 
-    /// Whether any process has written to it; if not, the store's files are elsewhere.
+    /// Whether any process has written to it.
     package var hasSeenWrites: Bool { self.state.withLock { $0.hasSeenWrites } }
 
     /// Stops the disk; the end of the process then loses its unsynced changes.
@@ -195,8 +225,7 @@ package final class MemberDisk: Sendable {
                 return tern_disk_answer(listener.descriptor, id, ENOSPC)
             }
             if case .write = call { state.hasSeenWrites = true }
-            // A change that cannot be noted is one that a power loss keeps.
-            try? state.changes.note(call, by: thread)
+            state.changes.note(call, by: thread)
             tern_disk_continue(listener.descriptor, id)
         }
     }
@@ -235,14 +264,14 @@ package final class MemberDisk: Sendable {
         id: UInt64,
         _ listener: Listener
     ) {
-        let fileID = OpenFile.ID(of: file)
+        let status = FileStatus(of: file)
         guard let own = OpenFile(file, flags: O_RDONLY) else {
-            return self.continueSync(id, listener) { $0.endSync(of: fileID, through: interval) }
+            return self.continueSync(id, listener) { $0.endSync(of: status, through: interval) }
         }
         let error = withExtendedLifetime(own) { fdatasync(own.descriptor) == 0 ? 0 : errno }
         self.state.withLock { state in
-            guard state.outage == nil, state.process == listener.process else { return }
-            if error == 0 { state.changes.endSync(of: fileID, through: interval) }
+            guard state.completesSyncs(of: listener) else { return }
+            if error == 0 { state.changes.endSync(of: status, through: interval) }
             tern_disk_answer(listener.descriptor, id, error)
         }
     }
@@ -256,7 +285,7 @@ package final class MemberDisk: Sendable {
         commit: (inout UnsyncedChanges) -> Void
     ) {
         self.state.withLock { state in
-            guard state.outage == nil, state.process == listener.process else { return }
+            guard state.completesSyncs(of: listener) else { return }
             commit(&state.changes)
             tern_disk_continue(listener.descriptor, id)
         }

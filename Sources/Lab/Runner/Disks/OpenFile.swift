@@ -3,18 +3,6 @@ import Platform
 
 /// The lab's own descriptor of a member's file or directory, which outlasts renames and deletion.
 final class OpenFile: Sendable {
-    struct ID: Hashable {
-        var device: dev_t
-        var inode: ino_t
-
-        /// The regular file at a path; nil for anything else.
-        init?(of path: String) {
-            var status = stat()
-            guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-            (self.device, self.inode) = (status.st_dev, status.st_ino)
-        }
-    }
-
     let descriptor: Int32
     private let path: String
 
@@ -26,6 +14,9 @@ final class OpenFile: Sendable {
     }
 
     deinit { close(self.descriptor) }
+
+    /// A path that leads to it, even if it was deleted.
+    var handle: String { "/proc/self/fd/\(self.descriptor)" }
 
     var size: Int {
         var status = stat()

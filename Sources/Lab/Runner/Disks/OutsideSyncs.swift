@@ -12,11 +12,13 @@ package import Platform
 package struct OutsideSyncs: Sendable {
     /// The canonical path of the directory with all data directories.
     private let root: String
+    private let locator: FileLocator
     private let markerDirectory: String
     private let tern: String
 
     package init(root: String, markerDirectory: String, tern: String = "/proc/self/exe") {
         self.root = Files.canonical(root)
+        self.locator = FileLocator(directories: [self.root])
         self.markerDirectory = markerDirectory
         self.tern = tern
     }
@@ -49,11 +51,16 @@ package struct OutsideSyncs: Sendable {
 
     /// Marks the data directories that a call syncs, before the kernel performs it.
     func note(_ call: tern_disk_call) {
-        let reader = DiskCallReader(directories: [self.root]) { _ in false }
+        let reader = DiskCallReader(locator: self.locator) { _ in false }
         let paths: [String]
         switch reader.read(call) {
-        case .sync(.file(let file)): paths = [Files.canonical(file)]
-        case .sync(.mappings(let mappings)): paths = mappings.map(\.path)
+        case .sync(.file(let file)):
+            let shown = (try? Files.destination(ofLink: file)) ?? file
+            paths = [self.locator.path(of: file, shownAs: shown, in: call.thread) ?? shown]
+        case .sync(.mappings(let mappings)):
+            paths = mappings.compactMap {
+                self.locator.path(of: $0.handle, shownAs: $0.path, in: call.thread)
+            }
         case .sync(.disk), .opaque:
             let names = (try? Files.list(self.root)) ?? []
             paths = names.map { "\(self.root)/\($0)" }
@@ -65,7 +72,6 @@ package struct OutsideSyncs: Sendable {
     }
 
     /// Whether one of these canonical directories was synced since the last call.
-    @discardableResult
     func takeMarkers(of directories: [String]) -> Bool {
         directories.compactMap(self.marker(for:)).map { unlink($0) }.contains(0)
     }

@@ -6,6 +6,7 @@ import Platform
 ///     START-END rw-s OFFSET DEVICE INODE     PATH
 struct SharedMapping {
     let path: String
+    private let process: pid_t
     /// It identifies the file even if the path was deleted.
     ///
     /// The line's device may differ from that of `stat`.
@@ -14,15 +15,18 @@ struct SharedMapping {
     let range: Range<Int>
     let isWritable: Bool
 
+    /// A path that leads the lab to the file.
+    var handle: String { FileLocator.handle(of: self.path, in: self.process) }
+
     /// The mappings of a process, cut to a range of addresses; nil if they cannot be read.
     static func all(of process: pid_t, within addresses: Range<Int> = 0..<Int.max) -> [Self]? {
         guard let text = try? Files.readText("/proc/\(process)/maps") else { return nil }
         return text.utf8.split(separator: UInt8(ascii: "\n")).compactMap {
-            Self(line: Substring($0), within: addresses)
+            Self(line: Substring($0), of: process, within: addresses)
         }
     }
 
-    private init?(line: Substring, within addresses: Range<Int>) {
+    private init?(line: Substring, of process: pid_t, within addresses: Range<Int>) {
         let words = line.split(separator: " ", maxSplits: 5)
         guard words.count == 6, words[1].hasSuffix("s") else { return nil }
         let bounds = words[0].split(separator: "-").compactMap { Int($0, radix: 16) }
@@ -33,6 +37,7 @@ struct SharedMapping {
         let start = offset + (part.lowerBound - bounds[0])
         self.path = String(words[5].drop { $0 == " " })
         self.inode = inode
+        self.process = process
         self.range = start..<start + part.count
         self.isWritable = words[1].contains("w")
     }

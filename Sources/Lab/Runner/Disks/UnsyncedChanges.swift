@@ -19,44 +19,107 @@ package struct PowerLoss: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Everything that a process has changed in its directories and not synced.
+/// Everything that a member has changed in its directories and not synced, in any of its processes.
 ///
 /// Where the durability of a change is uncertain, it counts as durable: a power loss must never produce
 /// a state that a real one cannot.
 struct UnsyncedChanges {
-    private var files: [OpenFile.ID: UnsyncedFile] = [:]
+    private var files: [FileID: UnsyncedFile] = [:]
     private var entries = UnsyncedEntries()
     /// The number of the current interval; each sync starts a new one.
     private var interval = 0
     /// Each thread's durable write, until its next call shows that the kernel has performed it.
     ///
     /// Until then, another thread's write can save bytes or a size from before it.
-    private var durableWrites: [pid_t: (id: OpenFile.ID, range: Range<Int>)] = [:]
+    private var durableWrites: [pid_t: (id: FileID, range: Range<Int>)] = [:]
     var untested = UntestedFiles()
+    private var seen = SeenChanges()
+    /// Canonical paths.
+    private var directories: [String] = []
+    /// The directories as the last process left them; nil while one runs, and before the first.
+    private var listingAtExit: DirectoryListing?
 
-    func contains(_ id: OpenFile.ID) -> Bool { self.files[id] != nil }
+    func contains(_ id: FileID) -> Bool { self.files[id] != nil }
+
+    /// The paths of the files whose unsynced data a power loss keeps.
+    var untestedPaths: [String] {
+        let files = DirectoryListing(of: self.directories).files
+        return files.filter { self.untested.contains($0.value.id) }.keys.sorted()
+    }
+
+    /// Goes on with the changes of the last process, unless another program has worked on the files since.
+    ///
+    /// Such a program, or the lab itself, may have synced them or built on their content.
+    mutating func beginProcess(in directories: [String], wasSyncedOutside: Bool) {
+        self.directories = directories
+        let listing = DirectoryListing(of: directories)
+        self.seen = SeenChanges(listing)
+        guard let former = self.listingAtExit.take(), former != listing || wasSyncedOutside else {
+            return
+        }
+        for id in Array(self.files.keys) { self.keepUntested(id) }
+        self.entries.commitAll()
+        let unchanged = Set(listing.files.filter { former.entries[$0] == $1 }.values.map(\.id))
+        self.untested.untilSync = self.untested.untilSync.filter { unchanged.contains($0.key) }
+    }
+
+    /// Compares the directories with the calls that were seen, after a process has ended in any way.
+    mutating func endProcess() {
+        for thread in Array(self.durableWrites.keys) { self.completeWrite(of: thread) }
+        let listing = DirectoryListing(of: self.directories)
+        for file in listing.files.values { self.keepIfChangedUnseen(file) }
+        let reachable = Set(listing.files.values.map(\.id) + self.entries.removedFiles)
+        // Any program may sync a file that has left the directories.
+        self.files = self.files.filter { reachable.contains($0.key) }
+        // Mappings and rings end with the process, but their writes stay unsynced.
+        let untested = reachable.filter(self.untested.contains)
+        self.untested = UntestedFiles()
+        for id in untested { self.untested.untilSync[id] = self.interval }
+        self.listingAtExit = listing
+    }
+
+    private mutating func keepIfChangedUnseen(_ file: FileStatus) {
+        guard !self.seen.explains(file), !self.untested.mapped.contains(file.id) else { return }
+        self.keepUntested(file.id)
+    }
+
+    private mutating func keepUntested(_ id: FileID) {
+        self.files[id] = nil
+        self.untested.untilSync[id] = self.interval
+        self.entries.commitAll()
+    }
+
+    /// Notes that a thread's earlier calls have returned, because it has made another.
+    mutating func noteReturn(of thread: pid_t) {
+        self.completeWrite(of: thread)
+        self.seen.endCall(by: thread)
+        self.seen.reviewCalls()
+    }
 
     /// Notes a call before the kernel performs it.
-    mutating func note(_ call: DiskCall, by thread: pid_t) throws(PlatformError) {
+    mutating func note(_ call: DiskCall, by thread: pid_t) {
         guard !self.untested.includesAll else { return }
-        self.completeWrite(of: thread)
+        if let handle = call.changedFile, let file = FileStatus(of: handle) {
+            self.keepIfChangedUnseen(file)
+            self.seen.beginCall(on: file.id, by: thread)
+        }
         switch call {
         case .sync: break
-        case .write(let file, let range, .buffered): try self.save(range, of: file)
+        case .write(let file, let range, .buffered): self.save(range, of: file)
         case .write(let file, let range, let mode):
             self.entries.commitAll()
-            guard let id = OpenFile.ID(of: file) else { return }
+            guard let id = FileID(of: file) else { return }
             // Concurrent appends can move this one further back.
             let size = Files.size(file) ?? 0
             let end = range.upperBound > size ? Int.max : range.upperBound
             self.durableWrites[thread] = (id, range.lowerBound..<end)
-            if mode == .direct { self.untested.direct[id] = self.interval }
+            if mode == .direct { self.untested.untilSync[id] = self.interval }
         case .map(let file, isWritable: true):
-            if let id = OpenFile.ID(of: file) { self.untested.mapped.insert(id) }
+            if let id = FileID(of: file) { self.untested.mapped.insert(id) }
         case .map(_, isWritable: false): self.untested.noteReadOnlyMapping(by: thread)
         case .asynchronous(let files):
             self.entries.commitAll()
-            for id in files.compactMap(OpenFile.ID.init(of:)) {
+            for id in files.compactMap(FileID.init(of:)) {
                 self.files[id] = nil
                 self.untested.asynchronous.insert(id)
             }
@@ -76,9 +139,7 @@ struct UnsyncedChanges {
             let file = Files.isDirectory(path) ? nil : OpenFile(path, flags: O_RDONLY)
             guard file != nil || Files.isDirectory(path) else { return self.entries.commitAll() }
             self.entries.note(.deleted(path, file), in: self.interval)
-        case .irreversible:
-            // A file may have left the directories, where its syncs are not seen.
-            self.commitAll()
+        case .irreversible: self.entries.commitAll()
         }
     }
 
@@ -90,18 +151,18 @@ struct UnsyncedChanges {
 
     mutating func commitAll() {
         self.files = [:]
-        self.untested.direct = [:]
+        self.untested.untilSync = [:]
+        self.seen.accept(DirectoryListing(of: self.directories))
         self.entries.commitAll()
     }
 
-    /// Notes that a thread's earlier calls have returned.
     private mutating func completeWrite(of thread: pid_t) {
         guard let write = self.durableWrites.removeValue(forKey: thread) else { return }
         self.files[write.id]?.commit(write.range)
     }
 
     /// Completes the writes of the threads that have ended, or that wait in a call that is no write.
-    private mutating func completeWrites(to id: OpenFile.ID) {
+    private mutating func completeWrites(to id: FileID) {
         for (thread, write) in self.durableWrites where write.id == id {
             if !tern_disk_may_be_writing(thread) { self.completeWrite(of: thread) }
         }
@@ -109,22 +170,29 @@ struct UnsyncedChanges {
 
     /// A change of size is an entry of the journal, and counts as durable with all before it.
     private mutating func resize(_ handle: String, to size: Int) {
-        if let id = OpenFile.ID(of: handle) { self.files[id]?.resize(to: size) }
+        if let id = FileID(of: handle) { self.files[id]?.resize(to: size) }
         self.entries.commitAll()
     }
 
-    private mutating func save(_ range: Range<Int>, of handle: String) throws(PlatformError) {
-        guard let id = OpenFile.ID(of: handle), !self.untested.asynchronous.contains(id) else {
+    private mutating func save(_ range: Range<Int>, of handle: String) {
+        guard let id = FileID(of: handle), !self.untested.asynchronous.contains(id) else {
             return
         }
         self.completeWrites(to: id)
         if self.files[id] == nil {
-            // The caller may have died, or made the file read-only.
-            guard let file = OpenFile(handle) else { return }
+            guard let file = OpenFile(handle) else {
+                // The caller has made the file read-only, or has died and writes nothing.
+                if Files.exists(handle) { self.keepUntested(id) }
+                return
+            }
             if tern_disk_is_synchronous(file.descriptor) { return self.entries.commitAll() }
             self.files[id] = UnsyncedFile(file)
         }
-        try self.files[id]?.save(range, in: self.interval)
+        do {
+            try self.files[id]?.save(range, in: self.interval)
+        } catch {
+            self.keepUntested(id)
+        }
     }
 
     /// Starts a sync, and returns the last interval that it covers.
@@ -133,13 +201,15 @@ struct UnsyncedChanges {
         return self.interval
     }
 
-    mutating func endSync(of id: OpenFile.ID?, through interval: Int) {
+    mutating func endSync(of file: FileStatus?, through interval: Int) {
         self.entries.commit(through: interval)
-        guard let id else { return }
+        guard let file else { return }
+        let id = file.id
+        self.seen.accept(file)
         self.files[id]?.commit(through: interval)
         if self.files[id]?.isEmpty == true { self.files[id] = nil }
-        if let written = self.untested.direct[id], written <= interval {
-            self.untested.direct[id] = nil
+        if let written = self.untested.untilSync[id], written <= interval {
+            self.untested.untilSync[id] = nil
         }
     }
 
@@ -152,9 +222,8 @@ struct UnsyncedChanges {
         }
     }
 
-    /// Reverts all changes or a random part of them, after the process has ended.
+    /// Reverts all changes or a random part of them, after `endProcess`.
     mutating func lose(by random: inout SeededRandom) throws(PlatformError) -> PowerLoss {
-        for thread in self.durableWrites.keys { self.completeWrite(of: thread) }
         var loss = PowerLoss(isTorn: random.chance(0.5))
         // Contents come first, because a deleted file is restored from its content.
         for (_, file) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {

@@ -20,6 +20,17 @@ struct UnsyncedEntries {
 
     var count: Int { self.changes.count }
 
+    /// The deleted and replaced files that a power loss can bring back.
+    var removedFiles: [FileID] {
+        self.changes.compactMap { _, change in
+            switch change {
+            case .created: nil
+            case .renamed(_, _, let file), .deleted(_, let file):
+                file.flatMap { FileID(of: $0.handle) }
+            }
+        }
+    }
+
     mutating func note(_ change: Change, in number: Int) {
         self.changes.append((number, change))
         if self.changes.count > Self.countMax { self.changes.removeFirst() }

@@ -6,11 +6,11 @@ struct UntestedFiles {
     /// Whether any file or directory may be synced unseen.
     var includesAll = false
     /// The files that may be synced unseen.
-    var asynchronous: Set<OpenFile.ID> = []
-    /// The interval of each file's last direct write that no sync has covered.
-    var direct: [OpenFile.ID: Int] = [:]
+    var asynchronous: Set<FileID> = []
+    /// The interval of each file's last direct or unseen write that no sync has covered.
+    var untilSync: [FileID: Int] = [:]
     /// The files that may be written unseen.
-    var mapped: Set<OpenFile.ID> = []
+    var mapped: Set<FileID> = []
     /// The processes with read-only mappings, which `mprotect` can make writable.
     private var readers: Set<pid_t> = []
 
@@ -27,23 +27,11 @@ struct UntestedFiles {
     /// The processes must still exist.
     mutating func reviewMappings() {
         let mappings = self.readers.flatMap { SharedMapping.all(of: $0) ?? [] }
-        self.mapped.formUnion(mappings.filter(\.isWritable).compactMap { OpenFile.ID(of: $0.path) })
+        self.mapped.formUnion(mappings.filter(\.isWritable).compactMap { FileID(of: $0.handle) })
     }
 
-    /// Their current paths below a directory.
-    func paths(in directory: String) -> [String] {
-        let files = self.asynchronous.union(self.mapped).union(self.direct.keys)
-        guard self.includesAll || !files.isEmpty else { return [] }
-        return Self.regularFiles(at: directory)
-            .filter { self.includesAll || files.contains($0.id) }
-            .map(\.path)
-    }
-
-    private static func regularFiles(at path: String) -> [(path: String, id: OpenFile.ID)] {
-        var status = stat()
-        guard lstat(path, &status) == 0, status.st_mode & S_IFMT != S_IFLNK else { return [] }
-        if let id = OpenFile.ID(of: path) { return [(path, id)] }
-        let names = (try? Files.list(path)) ?? []
-        return names.flatMap { self.regularFiles(at: "\(path)/\($0)") }
+    func contains(_ id: FileID) -> Bool {
+        self.includesAll || self.asynchronous.contains(id) || self.mapped.contains(id)
+            || self.untilSync[id] != nil
     }
 }

@@ -7,7 +7,7 @@ import Testing
 
 /// A real process on a `MemberDisk`: a Python script in the disk's directory.
 @Suite(.enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19")) struct MemberDiskTests {
-    private static let prelude = """
+    static let prelude = """
         import ctypes, errno, mmap, os, signal, struct, sys, threading, time
         libc = ctypes.CDLL(None, use_errno=True)
         def make(name, data=b'', flags=0):

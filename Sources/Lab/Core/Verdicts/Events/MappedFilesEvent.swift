@@ -23,7 +23,7 @@ package struct MappedFilesEvent: RunEvent {
             ? " and \(Figures.quantity(files.count - Self.namesMax, "more file"))" : ""
         let names = files.prefix(Self.namesMax).joined(separator: ", ").escapingControls
         return [
-            "A power loss cannot follow shared mappings, direct or asynchronous I/O, or syncs by other programs, so it did not test \(names)\(more)."
+            "A power loss cannot follow shared mappings, direct or asynchronous I/O, or writes and syncs by other programs or in other directories, so it did not test \(names)\(more)."
         ]
     }
 }

@@ -1,0 +1,46 @@
+import CDiskCalls
+import Glibc
+
+/// Tells by a file's modification time whether it has changed without an intercepted call.
+struct SeenChanges {
+    /// Reading a thread's state costs too much to do it at each call.
+    private static let reviewInterval = Duration.milliseconds(100)
+
+    /// The time up to which the changes to each file were seen, or are durable.
+    private var times: [FileID: Duration] = [:]
+    /// The file that each thread is changing, until the call is known to have returned.
+    private var calls: [pid_t: FileID] = [:]
+    private var lastReview = ContinuousClock.now
+
+    /// Takes the current content of these files as seen.
+    init(_ listing: DirectoryListing = DirectoryListing(of: [])) { self.accept(listing) }
+
+    /// An empty file has nothing to lose.
+    func explains(_ file: FileStatus) -> Bool {
+        guard file.hasData, !self.calls.values.contains(file.id) else { return true }
+        return self.times[file.id].map { file.modified <= $0 } ?? false
+    }
+
+    mutating func accept(_ file: FileStatus) {
+        self.times[file.id] = max(file.modified, FileStatus.now)
+    }
+
+    mutating func accept(_ listing: DirectoryListing) {
+        for file in listing.files.values { self.accept(file) }
+    }
+
+    mutating func beginCall(on id: FileID, by thread: pid_t) { self.calls[thread] = id }
+
+    mutating func endCall(by thread: pid_t) {
+        if let id = self.calls.removeValue(forKey: thread) { self.times[id] = FileStatus.now }
+    }
+
+    /// Ends the calls of the threads that have exited or are idle, and so make no further call.
+    mutating func reviewCalls() {
+        guard self.lastReview.duration(to: .now) > Self.reviewInterval else { return }
+        self.lastReview = .now
+        for thread in Array(self.calls.keys) {
+            if !tern_disk_may_be_writing(thread) { self.endCall(by: thread) }
+        }
+    }
+}
