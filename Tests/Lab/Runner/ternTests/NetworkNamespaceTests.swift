@@ -30,6 +30,8 @@ import Testing
             #"""
             exits 0 up lab.yaml
             ternctl put a 1
+            # Adding a qdisc for the first delay would drop the packets of other links.
+            [ $(PATH=$PATH:/usr/sbin:/sbin tern exec -- tc qdisc show | grep -c clsact) = 4 ]
             exits 0 exec -- tern exec -- ternctl get a
             tern config lab.yaml >resolved.yaml
             exits 0 up resolved.yaml

@@ -36,6 +36,13 @@ package struct PacketRedirect: Hashable, Sendable {
         self.match = "match ip src \(source) match ip dst \(destination)"
     }
 
+    /// The command that prepares an interface for filters, before it carries traffic.
+    ///
+    /// The kernel drops an interface's packets while it adds a qdisc. A failure matters only to `adding`.
+    package static func preparing(_ device: String) -> String {
+        "tc qdisc add dev \(device) clsact 2>/dev/null || true"
+    }
+
     /// The script that adds filters, each with a priority that identifies it.
     package static func adding(_ filters: [Self: Int]) -> String {
         self.batch(filters) { filter, place in

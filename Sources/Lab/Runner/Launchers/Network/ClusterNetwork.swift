@@ -31,7 +31,9 @@ package actor ClusterNetwork {
         self.cluster = cluster
         self.hostNames = cluster.needsHostNames ? try HostNames(directory: runtimeDirectory) : nil
         self.hub = try NetworkNamespace()
-        try await self.hub.shell.run(Self.hubSetup, for: "creating the members' bridge")
+        let goal = "creating the members' bridge"
+        try await self.hub.shell.run(Self.hubSetup, for: goal)
+        try await self.hub.shell.run(PacketRedirect.preparing("hub"), for: goal)
         try self.hub.routeLoopbackAddresses(through: "hub")
     }
 
@@ -50,6 +52,7 @@ package actor ClusterNetwork {
                     + " peer name eth0 \(Self.singlePackets) netns \(namespace.path)",
                 for: goal
             )
+            try await self.hub.shell.run(PacketRedirect.preparing("member\(number)"), for: goal)
             try namespace.routeLoopbackAddresses(through: "eth0")
             try await namespace.shell.run(Self.memberSetup(number), for: goal)
             self.namespaces[number] = namespace
