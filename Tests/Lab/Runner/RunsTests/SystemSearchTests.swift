@@ -50,6 +50,15 @@ import Verdicts
         #expect(Set(steps.map(\.fault.kind)).intersection(FaultKind.operations) == [.moveLeader])
     }
 
+    @Test func `a lone member gets no step that needs another`() throws {
+        let draws = try self.draws(
+            service: "members: 1, role: [cat], maintenance: {moveLeader: [cat]}"
+        )
+        for fault in draws.flatMap(\.steps).map(\.fault) {
+            #expect(fault.link == nil && fault.kind != .moveLeader && !"\(fault)".contains("db2"))
+        }
+    }
+
     @Test(arguments: [false, true])
     func `one disk is damaged, and only on request`(_ isRequested: Bool) throws {
         let counts = try self.draws(

@@ -77,8 +77,11 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         Fault(.moveLeader, .moveLeader(try words.target()))
     } draw: { drawing in
-        drawing.members.first { !drawing.roster.learners.contains($0) }
-            .map { Fault(.moveLeader, .moveLeader(.member($0))) }
+        let voters = drawing.members.filter { !drawing.roster.learners.contains($0) }
+        guard voters.count > 1 else { return nil }
+        // A named member may lead already, which would waste one of the few steps on a service.
+        let target: Target = drawing.roster.service == nil ? .member(voters[0]) : .follower
+        return Fault(.moveLeader, .moveLeader(target))
     }
 
     public static let namedOperation: FaultKind = FaultKind(

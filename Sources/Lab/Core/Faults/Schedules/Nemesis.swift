@@ -71,11 +71,15 @@ public struct Nemesis: Codable, Hashable, Sendable {
 
     /// An operation that makes a kind possible on these members, such as `backup` for `restore`.
     ///
-    /// Nil if the kind needs none, or if none helps.
-    package func prerequisite(of kind: FaultKind, members: [String]) -> FaultKind? {
+    /// Nil if the kind needs none, or if no possible one helps.
+    package func prerequisite(
+        of kind: FaultKind,
+        among possible: [FaultKind],
+        members: [String]
+    ) -> FaultKind? {
         let start = NemesisDrawing(nemesis: self, members: members, seed: 0)
         guard start.after(kind).isEmpty else { return nil }
-        return FaultKind.operations.first { other in
+        return FaultKind.operations.filter(possible.contains).first { other in
             start.after(other).contains { !$0.after(kind).isEmpty }
         }
     }

@@ -26,6 +26,12 @@ extension FaultInjector {
             do {
                 var resolver = await self.resolver(for: fault.targets, seed: seed)
                 resolver.holder = holder
+                // An operation waits for a leader, whether it names a member or a role.
+                if fault.operation != nil, fault.needsLeader, resolver.leader == nil,
+                    patience > .zero
+                {
+                    throw FaultNotReady("\(fault): there is no leader")
+                }
                 let action = await driver.widen(try resolver.action(of: fault))
                 for name in action.members + action.links.map({ "\($0.source)" })
                 where await [.starting, .waiting].contains(self.state(ofService: name)) {

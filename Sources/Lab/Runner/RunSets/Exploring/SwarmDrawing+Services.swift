@@ -40,7 +40,11 @@ extension SwarmDrawing {
 
         let capabilities = cluster.capabilities(.planned)
         let possible = capabilities.possibleKinds.filter { damagesDisks || !$0.damagesDisk }
-        let kinds = self.withPrerequisites(self.serviceKinds(among: possible), on: cluster)
+        let kinds = self.withPrerequisites(
+            self.serviceKinds(among: possible),
+            among: possible,
+            on: cluster
+        )
         // The quorum is unknown, so an operation needs all members.
         experiment.isSequential =
             kinds.contains(where: FaultKind.operations.contains) || self.random.chance(0.6)
@@ -49,9 +53,9 @@ extension SwarmDrawing {
             on: cluster,
             length: promises.faultLength.nanoseconds,
             overlaps: !experiment.isSequential
-        ).filter { possible.contains($0.fault.kind) && capabilities.obstacle(to: $0.fault) == nil }
+        )
         var steps: [ScheduledFault] = []
-        for step in drawn.prefix(Self.serviceStepsMax) {
+        for step in capabilities.possibleSteps(among: drawn).prefix(Self.serviceStepsMax) {
             let obstacle = capabilities.obstacle(to: step.fault, after: steps.map(\.fault))
             // The later steps were drawn for the members that this one would leave.
             guard obstacle == nil else { break }

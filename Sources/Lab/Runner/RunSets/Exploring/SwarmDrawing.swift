@@ -87,6 +87,7 @@ struct SwarmDrawing {
         let kinds = self.withPrerequisites(
             self.isSequential
                 ? self.sequenceKinds(among: possible) : self.overlappingKinds(among: possible),
+            among: possible,
             on: cluster
         )
         let traits = Set(kinds.flatMap(\.traits))
@@ -116,7 +117,7 @@ struct SwarmDrawing {
             self.isSequential
             ? self.sequence(of: kinds, on: cluster)
             : self.overlappingSteps(of: kinds, for: experiment, on: cluster)
-        experiment.steps = steps.filter { capabilities.obstacle(to: $0.fault) == nil }
+        experiment.steps = capabilities.possibleSteps(among: steps)
         if self.isSequential {
             experiment.isSequential = true
             experiment.duration = FaultSchedule(steps).end + 1_000 * Self.millisecond
@@ -137,13 +138,17 @@ struct SwarmDrawing {
         return experiment
     }
 
-    func withPrerequisites(_ kinds: [FaultKind], on cluster: ResolvedCluster) -> [FaultKind] {
+    func withPrerequisites(
+        _ kinds: [FaultKind],
+        among possible: [FaultKind],
+        on cluster: ResolvedCluster
+    ) -> [FaultKind] {
         var nemesis = Nemesis(choices: [])
         nemesis.releases = self.stores.releases
         nemesis.service = cluster.plannedService
         return kinds
             + kinds.compactMap {
-                nemesis.prerequisite(of: $0, members: cluster.members.map(\.name))
+                nemesis.prerequisite(of: $0, among: possible, members: cluster.members.map(\.name))
             }
     }
 
@@ -225,5 +230,11 @@ struct SwarmDrawing {
 extension Capabilities {
     var possibleKinds: [FaultKind] {
         FaultKind.allCases.filter { self.obstacle(toKind: $0) == nil }
+    }
+
+    /// They end before an impossible operation, since the later steps were drawn for its result.
+    func possibleSteps(among steps: [ScheduledFault]) -> [ScheduledFault] {
+        steps.prefix { $0.fault.operation == nil || self.obstacle(to: $0.fault) == nil }
+            .filter { self.obstacle(to: $0.fault) == nil }
     }
 }
