@@ -332,9 +332,9 @@ let package = Package(
         edge(
             "Lab/Runner/Supervision",
             [
-                "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Launchers", "Platform",
-                "TerminalText",
+                "Basics", "Chaos", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "EtcdClient",
+                "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Launchers",
+                "Platform", "TerminalText",
                 "TLS", "Verdicts", "YAMLFiles",
             ] + nio
         ),

@@ -14,6 +14,7 @@ struct FaultEffects {
         guard let first = self.records.first, self.records.allSatisfy(\.isUnverified) else {
             return nil
         }
+        if self.records.count == 1, first.wasSkipped { return Self.remark(on: first) }
         return self.records.count == 1
             ? "The fault \(first.title) was not seen to take effect."
             : "None of the \(Figures.count(self.records.count)) faults was seen to take effect."
@@ -34,6 +35,21 @@ struct FaultEffects {
         }
     }
 
+    /// The cluster operations of a run that holds, in one sentence; nil if it had none.
+    var operationSummary: String? {
+        let operations = self.records.filter(\.isOperation)
+        let (total, count) = (operations.count, operations.count { !$0.wasSkipped })
+        return switch (count, total) {
+        case (_, 0): nil
+        case (1, 1): "The cluster operation completed."
+        case (2, 2): "Both cluster operations completed."
+        case (total, _): "All \(Figures.count(total)) cluster operations completed."
+        case (0, _): "No cluster operation had an effect."
+        default:
+            "Only \(Figures.count(count)) of \(Figures.count(total)) cluster operations had an effect."
+        }
+    }
+
     /// A sentence for each fault that failed no probe, but did not demonstrably do what was planned.
     var remarks: [String] {
         let all = self.records.filter { $0.outcome != .ineffective }.compactMap(Self.remark)
@@ -45,6 +61,17 @@ struct FaultEffects {
     private static func remark(on fault: FaultRecord) -> String? {
         if let probe = fault.probes.first(where: { $0.mark == .missedCondition }) {
             return probe.detail
+        }
+        let skipped = fault.probes.filter { $0.mark == .skipped }
+        if let probe = skipped.first {
+            let member = probe.name.split(separator: " ").last ?? ""
+            let others =
+                skipped.count > 1
+                ? " (and \(Figures.quantity(skipped.count - 1, "more member")))" : ""
+            let start =
+                fault.wasSkipped
+                ? "The step \(fault.title) had no effect:" : "In the step \(fault.title),"
+            return "\(start) \(member)\(others) \(probe.detail)."
         }
         if fault.isUnverified, let probe = fault.probes.first(where: { $0.phase == .during }) {
             return "No probe saw \(fault.title) take effect (\(probe.name): \(probe.detail))."

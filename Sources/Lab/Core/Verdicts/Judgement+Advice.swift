@@ -30,6 +30,9 @@ extension Judgement {
                 failed.resolved.count == 1 ? "logs/\(failed.resolved[0]).log" : "the members' logs"
             return ["Next: read the operation's probes in the report, and \(logs)."]
         }
+        if !self.course.faults.isEmpty, self.course.faults.allSatisfy(\.wasSkipped) {
+            return ["Next: choose a step or a target that changes the cluster."]
+        }
         if self.firstFailedStep != nil || FaultEffects(self.course.faults).doubt != nil {
             return [
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."

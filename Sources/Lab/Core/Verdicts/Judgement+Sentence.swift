@@ -93,17 +93,10 @@ extension Judgement {
             count == 0
             ? "no violation was found in \(operations)."
             : "\(count) of \(Figures.quantity(count, "expectation")) met in \(operations)."
-        let changes = self.course.faults.count(where: \.isOperation)
-        let faults =
-            FaultEffects(self.course.faults).summary
-            ?? (changes > 0 ? "" : self.course.availability?.summary ?? "No fault was injected.")
-        let completed =
-            switch changes {
-            case 0: ""
-            case 1: "The cluster operation completed."
-            case 2: "Both cluster operations completed."
-            default: "All \(Figures.count(changes)) cluster operations completed."
-            }
+        let effects = FaultEffects(self.course.faults)
+        let completed = effects.operationSummary ?? ""
+        let withoutSteps = self.course.availability?.summary ?? "No fault was injected."
+        let faults = effects.summary ?? (completed.isEmpty ? withoutSteps : "")
         let exits = self.course.exits.sentences.joined(separator: " ")
         let stores = self.course.timeline.stores(during: 0..<self.course.duration)
         let versions =

@@ -35,6 +35,7 @@ package final class Judgement: Sendable {
         let holds = self.status == .holds
         var remarks = holds ? [] : self.course.exits.sentences
         remarks += reviews
+        if let discarded = DiscardedData(in: self.course) { remarks.append(discarded.remark) }
         if !holds { remarks += MappedFilesEvent.sentences(on: history) }
         remarks += self.advice
         remarks += UnsupportedEvent.remarks(on: history)
@@ -65,7 +66,9 @@ package final class Judgement: Sendable {
         data.results.order = data.results.order.explained(in: course, held: expectations)
         let checks = data.results
         let (crashes, pauses) = (CrashReview(of: course), PauseReview(of: course))
-        let results = expectations.results(of: data, course: course)
+        var results = expectations.results(of: data, course: course)
+        var findings = checks.outcome(held: expectations)
+        DiscardedData(in: course)?.excuse(&findings, &results, orderCheck: data.name)
         var outcome = known
         if let delay = course.longDelay { outcome.append(delay) }
         outcome.violations +=
@@ -74,7 +77,7 @@ package final class Judgement: Sendable {
         outcome.append(
             CheckOutcome(undecided: recorded + crashes.outcome.undecided + pauses.undecided)
         )
-        outcome.append(checks.outcome(held: expectations))
+        outcome.append(findings)
         if expectations.exclusive, let violation = course.program.exclusivity.violation {
             outcome.violations.append(violation)
         }

@@ -110,6 +110,20 @@ import Verdicts
         #expect(verdict.remarks == ["It was late."])
     }
 
+    @Test func `an operation that had nothing to do is named and not counted`() throws {
+        let skipped = #""probe":"during passed n1: was the leader already","mark":"skipped""#
+        func judgeMoves(_ probes: String...) throws -> Judgement {
+            try self.judge(
+                Self.sample + Self.faults(probes).replacing("isolate", with: "move-leader")
+            )
+        }
+        let remark = "The step move-leader n1 had no effect: n1 was the leader already."
+        #expect(try judgeMoves(skipped).sentence == "Inconclusive: \(remark)")
+        let verdict = try judgeMoves(#""probe":"during passed n1: leads""#, skipped)
+        #expect(verdict.status == .holds && verdict.remarks == [remark])
+        #expect(verdict.sentence.hasSuffix("Only 1 of 2 cluster operations had an effect."))
+    }
+
     @Test func `a delay that Go cannot preempt is named`() throws {
         let verdict = try self.judge(
             Self.sample + Self.faults([Self.seen + #","mark":"notPreemptible""#])

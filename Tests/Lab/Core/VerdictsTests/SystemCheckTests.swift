@@ -237,6 +237,30 @@ import Verdicts
         #expect(script.judgement(linearizable: false).status == status)
     }
 
+    @Test(arguments: [(Int64(15), RunStatus.inconclusive), (25, .violated)])
+    func `a loss counts only if it was seen before the lab deleted data`(
+        time: Int64,
+        status: RunStatus
+    ) throws {
+        var script = Script("set")
+        script.put("a")
+        script.read(label: "final")
+        var probe = ProbeResult(phase: .during, name: "db1", passed: true)
+        probe.discardedAt = time
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "corrupt db1 any"),
+            resolved: ["db1"],
+            requestedStart: 12,
+            requestedEnd: time,
+            probes: [probe]
+        )
+        script.history.events += record.events
+        let judgement = script.judgement()
+        #expect(judgement.status == status)
+        #expect(judgement.remarks.contains { $0.hasPrefix("The lab deleted data of db1") })
+    }
+
     @Test func `a slow replica holds once a repeated final read agrees`() {
         var script = Self.differingReplicas(leader: "db2")
         #expect(script.history.model.unsettledKeys(in: script.history).count == 1)

@@ -30,6 +30,20 @@ extension FaultInjectorTests {
         try await cluster.start("n2")
     }
 
+    @Test func `a kill at a condition does not wait until its member answers`() async throws {
+        let cluster = try await self.cluster()
+        let injector = FaultInjector(
+            members: cluster.members,
+            fabric: cluster.fabric,
+            units: cluster,
+            observation: cluster
+        )
+        try await cluster.pause("n2")
+        let record = try await injector.inject(Self.kill, seed: 1, hold: true, origin: .condition)
+        #expect(record.tookEffect, record.seen)
+        await injector.healAll()
+    }
+
     @Test func `a link fault is probed again when the fault in its way has ended`() async throws {
         let cluster = try await self.cluster()
         let injector = FaultInjector(

@@ -36,6 +36,23 @@ import Testing
         )
     }
 
+    @Test(arguments: [
+        ("db2", 0, "db2 had written no file"), ("db1 db2", 2, "no intercepted writes"),
+    ])
+    func `a power loss needs one member that writes files`(
+        _ diskless: String,
+        _ status: Int,
+        _ words: String
+    ) async throws {
+        let result = try await self.run(
+            "duration: 2s\nsequential: true\nschedule: [{at: 1s, fault: power-loss db2, for: 200ms}]",
+            replacing: "sqlite3.connect(",
+            with: "sqlite3.connect(':memory:' if os.environ['TERN_MEMBER'] in '\(diskless)' else "
+        )
+        let text = result.output.replacing(/\s+/, with: " ")
+        #expect(result.status == status && text.contains(words), "\(text)\(result.errors)")
+    }
+
     @Test func `a power loss names the files that it cannot follow`() async throws {
         let result = try await self.run(
             "workload: {kind: set}\nduration: 4s\nschedule: [{at: 1s, fault: power-loss db1, for: 500ms}]",

@@ -12,6 +12,11 @@ extension FaultRecord {
         return !probes.isEmpty && probes.allSatisfy { $0.passed && !$0.wasAsked }
     }
 
+    /// Whether it had nothing to do on any of its members.
+    package var wasSkipped: Bool {
+        self.isUnverified && self.probes.contains { $0.mark == .skipped }
+    }
+
     public var missedItsCondition: Bool { self.probes.contains { $0.mark == .missedCondition } }
 
     /// Replaces the probes that were prevented by later ones of the same phase and name.

@@ -37,6 +37,7 @@ extension FaultRecord {
             let detail = probe.detail.isEmpty ? "" : ": \(probe.detail)"
             fields.append(("probe", "\(probe.phase.rawValue) \(passed) \(probe.name)\(detail)"))
             if let mark = probe.mark { fields.append(("mark", mark.rawValue)) }
+            if let time = probe.discardedAt { fields.append(("discarded", "\(time - origin)")) }
         }
         return fields
     }
@@ -57,6 +58,9 @@ extension FaultRecord {
             }
             if field.name == "mark", let last = probes.indices.last {
                 probes[last].mark = .init(rawValue: field.value)
+            }
+            if field.name == "discarded", let last = probes.indices.last {
+                probes[last].discardedAt = Self.time(field.value)
             }
         }
         self.init(

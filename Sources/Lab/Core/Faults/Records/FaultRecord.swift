@@ -21,6 +21,8 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case prevented
         /// The Go runtime could not preempt the held thread, and may have stopped the others for it.
         case notPreemptible
+        /// The step had nothing to do on this member, for example because it led already.
+        case skipped
     }
 
     public var phase: Phase
@@ -30,12 +32,16 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     public var passed: Bool
     public var detail: String
     public var mark: Mark?
+    /// When the lab deleted data of this member to get it running again, which no step had asked for.
+    public var discardedAt: Int64?
 
     /// The name of the failed probe of a fault that could not be undone.
     public static let undoName = "undoing"
 
     /// Whether it observed what it is about; one that did not is neither good nor bad news.
-    public var wasAsked: Bool { ![.prevented, .missedPoint, .missedCondition].contains(self.mark) }
+    public var wasAsked: Bool {
+        ![.prevented, .missedPoint, .missedCondition, .skipped].contains(self.mark)
+    }
 
     public init(phase: Phase, name: String, passed: Bool, detail: String = "", mark: Mark? = nil) {
         self.phase = phase

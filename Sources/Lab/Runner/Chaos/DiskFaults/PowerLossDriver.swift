@@ -1,3 +1,4 @@
+import ClusterModel
 import Disks
 import Faults
 import Launchers
@@ -66,30 +67,48 @@ actor PowerLossDriver: FaultDriver {
     }
 
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
-        let results = await self.kill.probe(fault, phase)
+        var results = await self.kill.probe(fault, phase)
         guard phase == .during else { return results }
-        var caveats: [String: String] = [:]
+        let replicas = await self.injector.cluster?.replicas.map(\.name) ?? []
+        let hasWriter = await self.hasAnyWritten(fault.action.members + replicas)
         for member in fault.action.members {
-            let launcher = await self.injector.units.launcher(of: member)
-            guard let count = await launcher?.untestedFiles(of: member).count, count > 0 else {
-                continue
-            }
-            let files = count == 1 ? "1 file" : "\(count) files"
-            caveats[member] = "; the lab cannot follow the writes to \(files), and kept them"
+            results.append(await self.probeDisk(of: member, mayHaveNoFiles: hasWriter))
         }
         return results
-            + fault.action.members.map { member in
-                let loss = self.disks[member]?.hasSeenWrites == true ? self.losses[member] : nil
-                let problem =
-                    self.losses[member] == nil
-                    ? "did not lose power" : "has had no intercepted writes"
-                return ProbeResult(
-                    phase: phase,
-                    name: "disk \(member)",
-                    passed: loss != nil,
-                    detail: (loss?.description ?? problem) + caveats[member, default: ""]
-                )
-            }
+    }
+
+    private func hasAnyWritten(_ members: [String]) async -> Bool {
+        for member in members {
+            let disk = await self.injector.units.launcher(of: member)?.disk(of: member)
+            if disk?.hasSeenWrites == true { return true }
+        }
+        return false
+    }
+
+    /// A proxy or a witness may write no file; if no member writes any, the data is elsewhere.
+    private func probeDisk(of member: String, mayHaveNoFiles: Bool) async -> ProbeResult {
+        var result = ProbeResult(phase: .during, name: "disk \(member)", passed: false)
+        guard let loss = self.losses[member] else {
+            result.detail = "did not lose power"
+            return result
+        }
+        let launcher = await self.injector.units.launcher(of: member)
+        let untested = await launcher?.untestedFiles(of: member).count ?? 0
+        if self.disks[member]?.hasSeenWrites == true {
+            result.passed = true
+            result.detail = loss.description
+        } else if mayHaveNoFiles, untested == 0 {
+            result.passed = true
+            result.detail = "had written no file in its data directory"
+            result.mark = .skipped
+        } else {
+            result.detail = "has had no intercepted writes"
+        }
+        if untested > 0 {
+            let files = untested == 1 ? "1 file" : "\(untested) files"
+            result.detail += "; the lab cannot follow the writes to \(files), and kept them"
+        }
+        return result
     }
 
     func recheck(_ fault: ActiveFault) async -> [String] {

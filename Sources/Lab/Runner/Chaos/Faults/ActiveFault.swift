@@ -11,6 +11,7 @@ package struct ActiveFault: Sendable {
     let duration: Duration?
     /// Whether a killed member stays down until the heal, regardless of its restart policy.
     let holdsDown: Bool
+    package let origin: FaultOrigin
     /// The members whose processes it has stopped or frozen.
     var struck: Set<String> = []
     /// The members that were brought back although it goes on.

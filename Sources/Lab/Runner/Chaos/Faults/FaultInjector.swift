@@ -100,6 +100,7 @@ package actor FaultInjector {
     ///   - patience: How long to wait if the cluster is not ready for the fault.
     ///   - since: The start of the fault, if the caller has already done a part of it.
     ///   - holder: The instance that `@holder` stands for.
+    ///   - origin: Why it is injected.
     /// - Returns: The record, complete for instant faults and those that run to completion, else without its end.
     /// - Throws: `ChaosError` or a launcher's error when the fault makes no sense for this cluster
     ///   or could not be done; then nothing is left of it.
@@ -110,7 +111,8 @@ package actor FaultInjector {
         hold: Bool? = nil,
         patience: Duration = .zero,
         since: Int64? = nil,
-        holder: String? = nil
+        holder: String? = nil,
+        origin: FaultOrigin = .request
     ) async throws -> FaultRecord {
         let (driver, action, requested) = try await self.prepare(
             fault,
@@ -133,7 +135,8 @@ package actor FaultInjector {
                 driver: driver,
                 seed: seed,
                 duration: duration,
-                holdsDown: hold ?? (duration != nil)
+                holdsDown: hold ?? (duration != nil),
+                origin: origin
             )
         )
         self.tell(.fired, record)

@@ -24,6 +24,11 @@ extension LinkFaultDriver {
         if let reason = await self.injector.hindrance(of: link, besides: fault.id) {
             return [await self.lookFromOutside(at: link, phase, fault, because: reason)]
         }
+        if phase == .before, fault.origin == .condition,
+            let reason = await self.injector.startingEnd(of: link, besides: fault.id)
+        {
+            return [await self.lookFromOutside(at: link, phase, fault, because: reason)]
+        }
         let concluded = await self.injector.finished.count
         let results = await self.measure(link, phase, fault)
         if results.allSatisfy(\.passed) { return results }

@@ -50,6 +50,19 @@ extension ProcessFaultDriver {
     ) async -> ProbeResult {
         switch phase {
         case .before:
+            // A member may answer only when the activity that the fault is aimed at is over.
+            if fault.origin == .condition,
+                let process = try? await self.units.invocation(of: member)
+            {
+                self.processes[member] = process
+                let detail = "\(process) is running"
+                return ProbeResult(
+                    phase: phase,
+                    name: "process \(member)",
+                    passed: true,
+                    detail: detail
+                )
+            }
             let isStarting = await self.injector.recovery(of: member, besides: fault.id) != nil
             var result = await self.processWorks(member, phase, fault, within: self.limits.working)
             if !result.passed, isStarting {

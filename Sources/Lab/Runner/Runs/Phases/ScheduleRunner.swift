@@ -96,10 +96,12 @@ final class ScheduleRunner: Sendable {
             else { return }
             guard let member = watcher.member(), self.queue.enterIfClear(index) else { continue }
             self.recorder.note("\(member) met the condition \"\(condition)\"")
+            let due = self.recorder.clock.now
             let ending = Task { [watcher] in await watcher.lastActivity(of: member) }
             let record = await self.inject(index, trigger: member)
             ending.cancel()
             guard let record else { return }
+            self.noteDelay(of: record, plannedAt: due)
             // A delay begins with its first hold, for which the injection waits.
             let begun = record.fault.has(.actsOnlyAtPoint) ? Int64.max : record.effectiveStart
             if let begun, await ending.value < begun {
@@ -303,7 +305,8 @@ final class ScheduleRunner: Sendable {
                 seed: step.seed ?? 0,
                 since: since,
                 holder: fault.targets.contains(.holder)
-                    ? await self.events.services.awaitHolder() : nil
+                    ? await self.events.services.awaitHolder() : nil,
+                origin: trigger == nil ? .request : .condition
             )
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
             await self.events.take(record)

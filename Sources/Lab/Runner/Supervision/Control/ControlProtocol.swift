@@ -24,7 +24,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
         forMilliseconds: Int?,
         seed: UInt64,
         since: Int64? = nil,
-        holder: String? = nil
+        holder: String? = nil,
+        origin: FaultOrigin? = nil
     )
     /// Heal the fault with this number, or all of them; answered by `faults`.
     case heal(id: Int?)

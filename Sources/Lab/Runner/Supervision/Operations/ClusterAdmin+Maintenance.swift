@@ -7,6 +7,7 @@ import Faults
 
 extension ClusterAdmin {
     func moveLeader(to member: ResolvedMember) async throws -> ProbeResult {
+        var wasRequested = false
         let term = try await self.retry("make \(member.name) the leader") { () -> UInt64? in
             let status = try await self.clients.status(of: member)
             let id = status.header?.memberID ?? 0
@@ -16,9 +17,11 @@ extension ClusterAdmin {
             }
             // The former leader may still be the one that the observer saw last.
             guard status.leader != id else { return nil }
+            wasRequested = true
             _ = try await client.moveLeader(MoveLeaderRequest(targetID: id), timeout: .seconds(3))
             return nil
         }
+        guard wasRequested else { return .skipped(member.name, "already leads in term \(term)") }
         return .result(member.name, "leads in term \(term)")
     }
 

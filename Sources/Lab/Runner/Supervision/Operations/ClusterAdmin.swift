@@ -243,4 +243,9 @@ extension ProbeResult {
     static func result(_ name: String, _ detail: String, passed: Bool = true) -> ProbeResult {
         ProbeResult(phase: .during, name: name, passed: passed, detail: detail)
     }
+
+    /// The result for a member on which an operation had nothing to do.
+    static func skipped(_ name: String, _ detail: String) -> ProbeResult {
+        ProbeResult(phase: .during, name: name, passed: true, detail: detail, mark: .skipped)
+    }
 }

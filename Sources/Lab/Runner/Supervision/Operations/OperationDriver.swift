@@ -63,7 +63,8 @@ actor OperationDriver: FaultDriver {
             self.results += try await admin.complete(pending)
         case .emptyDisk:
             let pending = try await self.begin(fault, on: members)
-            let loss = await ServiceAdmin(admin: admin).emptyDisk(of: members[0])
+            var loss = await ServiceAdmin(admin: admin).emptyDisk(of: members[0])
+            if fault.origin == .repair, loss.passed { loss.discardedAt = MonotonicClock.now() }
             self.results = try await [loss] + admin.complete(pending)
         case .named(let name, _):
             for member in members {
@@ -110,7 +111,7 @@ actor OperationDriver: FaultDriver {
         where !fault.action.members.contains(member.name) {
             let isLearner = member.isLearner == true && !fault.record.fault.has(.restartsMembers)
             let reason = isLearner ? "is a learner" : "was not running"
-            results.append(.result(member.name, "was skipped, because it \(reason)"))
+            results.append(.skipped(member.name, "was skipped, because it \(reason)"))
         }
         return results
     }

@@ -264,7 +264,7 @@ extension Supervisor {
             }
         case .unpause(let members):
             try await self.each(members) { try await self.faults.unpause($0) }
-        case .inject(let fault, let milliseconds, let seed, let since, let holder):
+        case .inject(let fault, let milliseconds, let seed, let since, let holder, let origin):
             // A person can decide what to do about a refusal; a run can only wait.
             let patience = self.isOwnedByRun ? ClusterAdmin.runLimit : .zero
             return .fault(
@@ -274,7 +274,8 @@ extension Supervisor {
                     for: milliseconds.map { .milliseconds($0) },
                     patience: patience,
                     since: since,
-                    holder: holder
+                    holder: holder,
+                    origin: origin ?? .request
                 )
             )
         case .heal(let id):

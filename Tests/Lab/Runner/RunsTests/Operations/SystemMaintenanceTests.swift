@@ -215,6 +215,29 @@ import Testing
         }
     }
 
+    @Test(arguments: ["move-leader db1", "downgrade"])
+    func `an operation with nothing to do is marked as skipped`(_ step: String) async throws {
+        try await Shell.use { shell in
+            try await Self.start(Self.cluster, in: shell)
+            try await Self.expect("\(step) -o json", says: "skipped", in: shell)
+        }
+    }
+
+    @Test(arguments: [("served", "got the intact file back"), ("checked", "discarded its writes")])
+    func `writes before a refusal are kept, or their deletion is reported`(
+        _ file: String,
+        _ words: String
+    ) async throws {
+        try await Shell.use { shell in
+            try await Self.start(Self.cluster, in: shell)
+            let server = Self.server.replacing("echo bad checksum", with: "echo data >>\(file)")
+            try shell.write(server + "\n", to: "server")
+            try await Self.expect("corrupt db2 --file checked", says: words, in: shell)
+            let pid = try Files.readText(shell.path("db2.pid"))
+            #expect(Files.exists("/proc/\(pid)/cwd/served") == (file == "served"))
+        }
+    }
+
     @Test func `only one member at a time runs on damaged files`() async throws {
         try await Shell.use { shell in
             try await Self.start(Self.cluster, in: shell)

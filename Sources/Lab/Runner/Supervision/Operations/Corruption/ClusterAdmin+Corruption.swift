@@ -132,6 +132,6 @@ extension ClusterAdmin {
     }
 
     func injectReplacement(of name: String) async throws {
-        _ = try await self.injector.inject(self.replacement(of: name), seed: 0)
+        _ = try await self.injector.inject(self.replacement(of: name), seed: 0, origin: .repair)
     }
 }

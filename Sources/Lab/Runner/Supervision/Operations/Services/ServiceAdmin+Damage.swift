@@ -2,10 +2,12 @@ import Basics
 import Chaos
 import ClusterModel
 import Clusters
+import Disks
 import Faults
 import Histories
 import LabPlatform
 import Launchers
+import Platform
 
 extension ServiceAdmin {
     /// The time for which a member goes on after the copy of its disk.
@@ -69,21 +71,23 @@ extension ServiceAdmin {
         try LocalFiles().move(copy.root, to: files.root)
     }
 
-    /// A member that refuses gets its files back, which needs neither commands nor a leader, and loses nothing.
+    /// A member that refuses gets its files back, which needs neither commands nor a leader.
     func startAfterDamage(_ member: ResolvedMember, formerID: UInt64?) async throws -> [ProbeResult]
     {
         let files = self.files(of: member)
         let earlier = files.diskDamage
         let events = self.admin.host.events()
+        let operation = await self.admin.roster.cluster.pendingOperation?.fault
+        let corrupted = operation?.kind == .corrupt ? try files.corruptedFile() : nil
+        let statuses = files.statuses
         var result: ProbeResult
         if !files.hasIntactCopy {
             result = .result(member.name, "has its own files and \(try await self.recover(member))")
         } else if let refusal = try await self.refusalToStart(member) {
-            try files.restoreIntactCopy()
-            let state = try await self.recover(member)
-            result = .result(member.name, "\(refusal); it got its files back and \(state)")
+            result = try await self.undoDamage(of: member, to: corrupted, startedOn: statuses)
+            result.detail = "\(refusal); \(result.detail)"
         } else {
-            switch await self.admin.roster.cluster.pendingOperation?.fault.operation {
+            switch operation?.operation {
             case .emptyDisk: try files.mark(.empty)
             // The copy of a corrupted disk is corrupted too.
             case .oldDisk where earlier != .corrupted: try files.mark(.old)
@@ -95,6 +99,33 @@ extension ServiceAdmin {
         }
         if files.diskDamage != nil { result.mark = .keepsDamage }
         return [result]
+    }
+
+    /// Keeps what the member wrote before its refusal if it can, since that may have been acknowledged.
+    private func undoDamage(
+        of member: ResolvedMember,
+        to corrupted: String?,
+        startedOn statuses: [String: FileStatus]
+    ) async throws -> ProbeResult {
+        let files = self.files(of: member)
+        let hasWritten = files.statuses.contains { $1.hasData && statuses[$0] != $1 }
+        if hasWritten, let corrupted, files.isUnchanged(corrupted, since: statuses) {
+            try await files.restoreIntactCopy(of: corrupted)
+            if try await self.refusalToStart(member) == nil {
+                try files.removeIntactCopy()
+                let state = try await self.recover(member)
+                return .result(member.name, "it got the intact file back and \(state)")
+            }
+        }
+        let time = MonotonicClock.now()
+        try files.restoreIntactCopy()
+        let state = try await self.recover(member)
+        var result = ProbeResult.result(member.name, "it got its files back and \(state)")
+        if hasWritten {
+            result.detail += "; that discarded its writes since the damage"
+            result.discardedAt = time
+        }
+        return result
     }
 
     /// Catching up repairs an empty or an old disk, but a corrupted file may be read much later.

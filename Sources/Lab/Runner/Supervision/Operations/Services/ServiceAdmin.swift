@@ -97,15 +97,18 @@ struct ServiceAdmin: MemberProcedures {
     /// Repeats the command while it makes other members the leader, since some systems choose the successor.
     func moveLeader(to member: ResolvedMember) async throws -> ProbeResult {
         var deposed: String?
+        var wasRequested = false
         try await self.persist("make \(member.name) the leader") {
             let leader = try await self.leader()
             guard leader.name != member.name else { return }
             if leader.name != deposed {
+                wasRequested = true
                 try await self.run(.moveLeader, for: member, on: leader)
                 deposed = leader.name
             }
             throw FaultNotReady("maintenance.moveLeader succeeded, but \(leader.name) still leads")
         }
+        guard wasRequested else { return .skipped(member.name, "was the leader already") }
         return .result(member.name, "reports the role of the leader")
     }
 
@@ -125,7 +128,7 @@ struct ServiceAdmin: MemberProcedures {
         try await self.admin.roster.update { [changed] in $0.change(member.name) { $0 = changed } }
         let state = try await self.recover(changed)
         guard changed != member else {
-            return .result(
+            return .skipped(
                 member.name,
                 "had that command already, so it was only restarted and \(state)"
             )

@@ -1,5 +1,6 @@
 import Basics
 import ClusterModel
+import Disks
 package import Faults
 import Glibc
 import Launchers
@@ -48,6 +49,30 @@ package struct ServiceFiles: Sendable {
     func restoreIntactCopy() throws {
         try Files.remove(self.root)
         try LocalFiles().move(self.intact, to: self.root)
+    }
+
+    /// The status of each file, by its full path.
+    var statuses: [String: FileStatus] { DirectoryListing(of: [self.root]).entries }
+
+    func isUnchanged(_ path: String, since statuses: [String: FileStatus]) -> Bool {
+        let full = "\(self.root)/\(path)"
+        return self.statuses[full] == statuses[full]
+    }
+
+    /// The relative path of the only file that differs from the intact copy; nil unless there is one.
+    func corruptedFile() throws -> String? {
+        let changed = try self.paths().filter { path in
+            guard let original = try? StoreFile("\(self.intact)/\(path)") else { return true }
+            return try !self.file(path).hasContents(of: original)
+        }
+        return changed.count == 1 ? changed[0] : nil
+    }
+
+    func restoreIntactCopy(of path: String) async throws {
+        _ = try await LocalFiles().run(
+            "cp",
+            ["-p", "--", "\(self.intact)/\(path)", "\(self.root)/\(path)"]
+        )
     }
 
     /// Renames the copy first, so that a resumed operation cannot restore half of it.

@@ -1,0 +1,49 @@
+import Checkers
+import Faults
+import Histories
+
+/// The first time that the lab deleted a member's data although no step had asked for it.
+///
+/// From then on, missing data may be the lab's doing.
+struct DiscardedData {
+    private let time: Int64
+    private let history: History
+    private let clause: String
+
+    init?(in course: RunCourse) {
+        let all = course.faults.flatMap(\.probes).compactMap { probe in
+            probe.discardedAt.map { (time: $0, member: probe.name) }
+        }
+        guard let first = all.min(by: { $0.time < $1.time }) else { return nil }
+        self.time = first.time
+        self.history = course.history
+        self.clause = "The lab deleted data of \(first.member) to recover it from the damage"
+    }
+
+    var remark: String { "\(self.clause), at \(SpanText.rounded(self.time))." }
+
+    /// Turns the violations of the data checks into doubt, unless clients saw one before the deletion.
+    func excuse(
+        _ findings: inout CheckOutcome,
+        _ results: inout [ExpectationResult],
+        orderCheck: CheckName
+    ) {
+        guard !findings.violations.contains(where: self.wasSeenBefore) else { return }
+        let sentence = "\(self.clause), which may have caused the later wrong or missing values."
+        if !findings.violations.isEmpty { findings.doubt(.expectation, sentence) }
+        findings.violations = []
+        for (index, result) in results.enumerated()
+        where result.status == .violated && [.lostAcks, orderCheck].contains(result.name) {
+            results[index].status = .inconclusive
+            results[index].sentence = sentence
+            results[index].detail = result.explanation
+        }
+    }
+
+    private func wasSeenBefore(_ violation: Violation) -> Bool {
+        let responses = violation.witness.map { self.history.operations[$0] }.filter {
+            $0.outcome == .ok
+        }
+        return !responses.isEmpty && responses.allSatisfy { $0.ret < self.time }
+    }
+}
