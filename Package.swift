@@ -352,9 +352,9 @@ let package = Package(
         unoptimised(
             "Lab/Runner/Supervision",
             [
-                "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform", "Launchers",
-                "Platform", "TerminalText", "TLS", "YAMLFiles",
+                "Basics", "Chaos", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "EtcdClient",
+                "Faults", "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform",
+                "Launchers", "Platform", "TerminalText", "TLS", "YAMLFiles",
             ] + nio
         ),
         unoptimised(
