@@ -68,7 +68,7 @@ package struct RoleTracker: Sendable {
             self.claimants.removeAll { $0 == member }
             self.restarted[member] = nil
             self.printsOtherRoles = true
-        case .unknown where self.claimants.contains(member) && !self.failsOnFollowers:
+        case .unknown where member == self.leader && !self.failsOnFollowers:
             // The member may still lead, as one that misses a poll may.
             self.silent.insert(member)
             return

@@ -21,7 +21,7 @@ struct DiscardedData {
         self.clause = "The lab deleted data of \(first.member) to recover it from the damage"
     }
 
-    var remark: String { "\(self.clause), at \(SpanText.rounded(self.time))." }
+    var remark: String { "\(self.clause), at \(self.history.clock.moment(self.time))." }
 
     /// Turns the violations of the data checks into doubt, unless clients saw one before the deletion.
     func excuse(
@@ -29,7 +29,11 @@ struct DiscardedData {
         _ results: inout [ExpectationResult],
         orderCheck: CheckName
     ) {
-        guard !findings.violations.contains(where: self.wasSeenBefore) else { return }
+        // No deletion makes up a value.
+        let isIndependent = findings.violations.contains {
+            self.wasSeenBefore($0) || $0.kind == .neverWritten
+        }
+        guard !isIndependent else { return }
         let sentence = "\(self.clause), which may have caused the later wrong or missing values."
         if !findings.violations.isEmpty { findings.doubt(.expectation, sentence) }
         findings.violations = []

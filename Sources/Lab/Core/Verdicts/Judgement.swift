@@ -108,7 +108,8 @@ package final class Judgement: Sendable {
             outcome.doubt(.expectation, result.statement)
         }
         outcome.requireFinalReads(in: history)
-        outcome.requireReadableReplicas(in: course)
+        // Only these final reads are repeated while a replica loads its data.
+        if model.countsLostWrites { outcome.requireReadableReplicas(in: course) }
         let effects = FaultEffects(course.faults)
         if let doubt = effects.doubt { outcome.doubt(.faultNotVerified, doubt) }
         self.course = course

@@ -40,5 +40,10 @@ package struct FileStatus: Equatable, Sendable {
         self.modified = Duration(status.st_mtim)
     }
 
+    /// Whether it is the same file as an earlier one, and no shorter.
+    package func continues(_ earlier: FileStatus) -> Bool {
+        self.id == earlier.id && (self.isDirectory || self.size >= earlier.size)
+    }
+
     package var hasData: Bool { !self.isDirectory && self.size > 0 }
 }

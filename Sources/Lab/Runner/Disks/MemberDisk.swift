@@ -134,8 +134,7 @@ package final class MemberDisk: Sendable {
         // The file may be moved into the directories later.
         let file = FileStatus(of: DiskCallReader.handle(of: call))
         self.continueSync(call.id, listener) { changes in
-            let interval = changes.beginSync()
-            changes.endSync(of: file, through: interval)
+            if let file { changes.noteSync(ofOutside: file) }
         }
     }
 

@@ -213,6 +213,16 @@ struct UnsyncedChanges {
         }
     }
 
+    /// Such a sync commits the journal of its own file system only.
+    mutating func noteSync(ofOutside file: FileStatus) {
+        let devices = self.directories.compactMap { FileStatus(of: $0)?.id.device }
+        guard devices.contains(file.id.device) else { return }
+        self.entries.commitAll()
+        self.seen.accept(file)
+        self.files[file.id] = nil
+        self.untested.untilSync[file.id] = nil
+    }
+
     mutating func commit(_ mappings: [SharedMapping]) {
         self.entries.commitAll()
         for mapping in mappings {

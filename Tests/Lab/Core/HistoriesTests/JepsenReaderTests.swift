@@ -26,9 +26,9 @@ import Testing
         return try reader.finish()
     }
 
-    /// Each step in words; of a register only the key.
+    /// Each step that may have happened, in words; of a register only the key.
     private func words(_ history: History) -> [String] {
-        history.operations.flatMap { operation in
+        history.operations.filter { $0.outcome != .fail }.flatMap { operation in
             let steps = history.valueSteps(of: operation)
             return zip(steps.indices, steps).map { index, step in
                 var symbols = [step.key]
@@ -157,7 +157,9 @@ import Testing
             ":invoke :write [7 4]", ":ok :write [7 4]", ":invoke :read [7 nil]",
             ":ok :read [7 \(result)]",
         ]
-        #expect((try self.read(self.log(records, prefix: "").utf8).imported?.warning != nil) == warns)
+        #expect(
+            (try self.read(self.log(records, prefix: "").utf8).imported?.warning != nil) == warns
+        )
     }
 
     @Test func `transactions without invocations are all concurrent`() throws {

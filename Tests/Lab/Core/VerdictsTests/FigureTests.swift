@@ -298,7 +298,7 @@ private typealias Run = TimedRun
     func `an outage without a fault is undecided on an overloaded machine`(isBusy: Bool) throws {
         var run = Run { time, _ in (4_000..<10_000).contains(time) ? .timeout : .write() }
         for time in stride(from: Int64(4_500), to: isBusy ? 10_000 : 5_000, by: 1_000) {
-            run.event("delay", [("place", "the canary"), ("length", "20000000")], at: time)
+            run.event("delay", [("place", "the canary"), ("length", "120000000")], at: time)
         }
         #expect(try run.result("writeOutage=2s").status == (isBusy ? .inconclusive : .violated))
     }

@@ -83,6 +83,16 @@ import Verdicts
         #expect(tracker.leader == leader)
     }
 
+    @Test func `a replaced leader whose role command fails does not return`() {
+        var tracker = RoleTracker()
+        tracker.take(.role("primary"), from: "a")
+        tracker.take(.role("replica"), from: "b")
+        tracker.take(.role("primary"), from: "b")
+        tracker.take(.unknown, from: "a")
+        tracker.take(.down, from: "b")
+        #expect(tracker.leader == nil)
+    }
+
     @Test func `a restart has the failed requests until writes resume`() throws {
         var run = self.system(failing: 2_000..<5_000)
         try run.fault("restart n1", ["n1"], 2_000..<2_100)

@@ -62,7 +62,7 @@ import Workloads
             #expect(report.text(as: form).contains("A count lacks an acknowledged increment."))
         }
         let json = report.text(as: .json)
-        #expect(json.contains(#"increment \"visits\""#) && json.contains(#"a count of \"3\""#))
+        #expect(json.contains(/increment \W*visits/) && json.contains(/a count of \W*3/))
     }
 
     @Test func `a reader without the model refuses its history`() throws {

@@ -45,7 +45,7 @@ import Testing
         _ words: String
     ) async throws {
         let result = try await self.run(
-            "duration: 2s\nsequential: true\nschedule: [{at: 1s, fault: power-loss db2, for: 200ms}]",
+            "duration: 2s\nsequential: true\nschedule: [{at: 1s, fault: power-loss @all, for: 200ms}]",
             replacing: "sqlite3.connect(",
             with: "sqlite3.connect(':memory:' if os.environ['TERN_MEMBER'] in '\(diskless)' else "
         )

@@ -142,7 +142,8 @@ final class OutageTable {
         let late = window.lowerBound + 5_000_000_000
         let recovery = self.recovery(of: fault, before: reach)
         let back = outages.map(\.time.upperBound).reduce(window.upperBound + (recovery ?? 0), max)
-        let disruption = min(fault.requestedStart, window.lowerBound)..<min(back, reach)
+        let end = self.endOfFailures(in: window.upperBound..<min(back, reach))
+        let disruption = min(fault.requestedStart, window.lowerBound)..<end
         return FaultOutage(
             fault: index,
             window: window,
@@ -158,6 +159,16 @@ final class OutageTable {
             lateFailedRequests: late < window.upperBound
                 ? self.requests.failures(calledIn: late..<window.upperBound, less: others) : nil
         )
+    }
+
+    /// The moment after the last call in a period that was not acknowledged, or the period's start.
+    ///
+    /// The rest of a recovery would only dilute the share of failed requests.
+    private func endOfFailures(in time: Range<Int64>) -> Int64 {
+        let operations = self.history.operations
+        let calls = operations[operations.countInFront { $0.call < time.lowerBound }...]
+            .prefix { $0.call < time.upperBound }
+        return calls.last { $0.outcome != .ok }.map { $0.call + 1 } ?? time.lowerBound
     }
 
     /// Where a fault's consequences stop being its own: at the start of the next fault that begins

@@ -69,8 +69,7 @@ actor PowerLossDriver: FaultDriver {
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
         var results = await self.kill.probe(fault, phase)
         guard phase == .during else { return results }
-        let replicas = await self.injector.cluster?.replicas.map(\.name) ?? []
-        let hasWriter = await self.hasAnyWritten(fault.action.members + replicas)
+        let hasWriter = await self.hasAnyWritten(fault.action.members)
         for member in fault.action.members {
             results.append(await self.probeDisk(of: member, mayHaveNoFiles: hasWriter))
         }
@@ -85,7 +84,7 @@ actor PowerLossDriver: FaultDriver {
         return false
     }
 
-    /// A proxy or a witness may write no file; if no member writes any, the data is elsewhere.
+    /// A proxy or a witness may write no file; if no target writes any, the data may be elsewhere.
     private func probeDisk(of member: String, mayHaveNoFiles: Bool) async -> ProbeResult {
         var result = ProbeResult(phase: .during, name: "disk \(member)", passed: false)
         guard let loss = self.losses[member] else {

@@ -108,8 +108,11 @@ extension ServiceAdmin {
         startedOn statuses: [String: FileStatus]
     ) async throws -> ProbeResult {
         let files = self.files(of: member)
-        let hasWritten = files.statuses.contains { $1.hasData && statuses[$0] != $1 }
-        if hasWritten, let corrupted, files.isUnchanged(corrupted, since: statuses) {
+        let current = files.statuses
+        // A member that has dropped files in reaction to the damage would lack their data.
+        let hasAllFiles = statuses.allSatisfy { current[$0]?.continues($1) ?? false }
+        let hasWritten = current.contains { $1.hasData && statuses[$0] != $1 }
+        if hasWritten, hasAllFiles, let corrupted, files.isUnchanged(corrupted, since: statuses) {
             try await files.restoreIntactCopy(of: corrupted)
             if try await self.refusalToStart(member) == nil {
                 try files.removeIntactCopy()
