@@ -1,0 +1,102 @@
+"""Looks in the toy's log for a true cause of an Inconclusive verdict."""
+import re
+from collections.abc import Iterator
+
+from . import check_data, figures
+from .check_steps import has_left_trace
+from .run import ReportedStep, Run
+from .spans import Span
+
+
+def limit_causes(run: Run) -> Iterator[str]:
+    for name, limit in run.plan.limits.items():
+        if run.expectations[name]["status"] != "inconclusive":
+            continue
+        least, most = figures.limited_figure(run, name)
+        if least <= limit <= most:
+            yield "a figure near its limit"
+        if name == "newLeaderWithin" and run.truth.events("roleFailure", during=run.observed):
+            yield "an unknown role"
+
+
+def delay_causes(run: Run) -> Iterator[str]:
+    """A long delay of the lab counts if the generator or the toy stood still too."""
+    for delay in run.lab_delays:
+        if delay.length >= 0.5:
+            if delay.covered_by(run.stalls) > 0.1 or not run.truth.events("lead", during=delay.widened(-0.15)):
+                yield "a busy machine"
+
+
+def can_reach_files(run: Run, kind: str) -> bool:
+    """Whether the toy makes the calls through which a disk fault acts."""
+    writes = run.plan.habits["writes"]
+    if kind in ("slow-disk", "failed-sync"):
+        return writes != "o-dsync" and run.plan.defect != "no-sync"
+    return kind not in ("full-disk", "power-loss") or writes != "mapping"
+
+
+def failed_step_causes(run: Run, step: ReportedStep) -> Iterator[str]:
+    others = [other for other in run.steps if other is not step and other.members & step.members]
+    if any(other.span.overlaps(step.span) for other in others):
+        yield "overlapping steps"
+    if not can_reach_files(run, step.kind):
+        yield "a disk fault that the toy's calls avoid"
+    if step.kind in ("move-leader", "upgrade", "downgrade") and not has_left_trace(run, step):
+        yield "a step with nothing to change"
+    if run.truth.events("commandFailure", "exit", during=step.span):
+        yield "a failure of the toy during a step"
+
+
+def refused_step_causes(run: Run, fault: str, due: float) -> Iterator[str]:
+    members = run.truth.members(run.end)
+    if not run.plan.is_sequential:
+        if any(step.span.overlaps(Span(due, due + 0.2)) for step in run.steps):
+            yield "overlapping steps"
+        if any(vacancy.widened(0.3).has(due) for vacancy in figures.vacancies(run)):
+            yield "a step during an election"
+    if 1 in (len(members), run.plan.members) or not set(re.findall(r"db\d+", fault)) <= members:
+        yield "too few members for a step"
+
+
+def step_causes(run: Run) -> Iterator[str]:
+    for step in run.steps:
+        if not step.report["tookEffect"] or step.report["outcome"] != "effective":
+            yield from failed_step_causes(run, step)
+    # A search and an assessment choose their own steps, so a refusal is their own doing.
+    if run.plan.steps:
+        for fault, time, unit in re.findall(r'"([^"]+)" at ([\d.]+)(m?s)', " ".join(run.verdict["undecided"])):
+            yield from refused_step_causes(run, fault, run.load.start + float(time) / (1000 if unit == "ms" else 1))
+
+
+def true_causes(run: Run) -> Iterator[str]:
+    """Each cause needs both the lab's reason and a fact that supports it."""
+    reasons = set(run.verdict["undecidedReasons"])
+    if run.is_interrupted:
+        yield "an interruption"
+    if "harnessDelay" in reasons:
+        yield from delay_causes(run)
+    if reasons & {"faultNotInjected", "faultNotVerified", "faultNotHealed"}:
+        yield from step_causes(run)
+    if "possibleSelfFencing" in reasons and any(record["cause"] == "cut-off" for record in run.truth.events("exit")):
+        yield "an exit under a slow or lossy fault"
+    if "noRecovery" in reasons and not run.truth.events("lead", during=Span(run.observed.end - 2, run.observed.end)):
+        yield "no leader at the end"
+    if any(member in run.sentences for member in check_data.unreadable_members(run)):
+        yield "a member that cannot read"
+    if "tooFewOperations" in reasons and sum(request.is_ok for request in run.workload) < 100:
+        yield "few acknowledged requests"
+    versions = set(run.truth.versions(run.end).values())
+    if len(versions) > 1 and run.truth.events("defect", during=Span(run.observed.end, run.end)):
+        yield "members that differ"
+    yield from limit_causes(run)
+
+
+def missing_figures(run: Run) -> Iterator[str]:
+    """A figure that the lab omits, although the toy's log has it, counts as Inconclusive."""
+    if run.verdict["elections"] is None and run.plan.habits["role"] != "none":
+        yield "The elections are missing."
+    for step in run.steps:
+        if step.report["tookEffect"] and any(step.span.has(request.span.start) for request in run.workload):
+            for name in ("writeOutage", "readOutage", "failedRequests"):
+                if step.report[name] is None:
+                    yield f"{step.report['fault']} has no {name}."

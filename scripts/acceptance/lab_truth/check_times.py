@@ -1,0 +1,72 @@
+"""The lab's outages, elections, recovery times and limits must agree with the true ones."""
+from collections.abc import Iterator
+
+from . import figures
+from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE
+from .plan import Document
+from .run import Disagreement, Run
+from .spans import Span
+
+
+def compare_periods(run: Run, name: str, reported: list[Document], certain: list[Span], possible: list[Span],
+                    tolerance: float) -> Iterator[Disagreement]:
+    for span in certain:
+        listed = sum(entry["length"] / 1e9 for entry in reported if run.span(entry).overlaps(span))
+        if listed < span.length - tolerance - run.lateness(span):
+            yield Disagreement(f"{name}-too-short", f"the one at {run.moment(span.start)} lasted at least "
+                               f"{span.length:.2f} s, and the lab lists {listed:.2f} s")
+    for entry in reported:
+        span = run.span(entry)
+        claimed = (entry["range"]["min"] if entry.get("range") else entry["length"]) / 1e9
+        most = max((other.length for other in possible if other.overlaps(span)), default=0)
+        if claimed > most + tolerance + run.lateness(span):
+            yield Disagreement(f"{name}-too-long", f"the one at {run.moment(span.start)} lasted at most "
+                               f"{most:.2f} s, and the lab is sure of {claimed:.2f} s")
+
+
+def check_outages(run: Run) -> Iterator[Disagreement]:
+    for name, of_writes in (("write", True), ("read", False)):
+        # A gap of up to twice the latency is no outage. A stated resolution excuses nothing beyond that.
+        resolution = min((run.verdict["resolution"][f"{name}Outages"] or 0) / 1e9, 0.1 + 2 * run.timeout)
+        outages = [outage for outage in figures.outages(run, of_writes) if outage.length > resolution]
+        yield from compare_periods(run, f"{name}-outage", run.verdict[f"{name}Outages"] or [],
+                                   outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE)
+
+
+def check_elections(run: Run) -> Iterator[Disagreement]:
+    if run.plan.habits["role"] != "none":
+        reported = (run.verdict["elections"] or []) + (run.verdict["leaderGaps"] or [])
+        yield from compare_periods(run, "election", reported, figures.vacancies(run), figures.possible_vacancies(run),
+                                   ELECTION_TOLERANCE)
+
+
+def check_recoveries(run: Run) -> Iterator[Disagreement]:
+    outages = figures.outages(run, of_writes=True)
+    for step in run.steps:
+        if step.report["recovery"] is None:
+            continue
+        reported = step.report["recovery"] / 1e9
+        for outage in outages:
+            rest = Span(step.span.end, outage.end)
+            if outage.has(step.span.end) and reported < rest.length - OUTAGE_TOLERANCE - run.lateness(rest):
+                yield Disagreement("recovery-too-short", f"writes failed for {rest.length:.2f} s after "
+                                   f"{step.report['fault']}, and the lab says {reported:.2f} s")
+
+
+def check_limits(run: Run) -> Iterator[Disagreement]:
+    for name, limit in run.plan.limits.items():
+        least, most = figures.limited_figure(run, name)
+        status = run.expectations[name]["status"]
+        if status == "holds" and least > limit:
+            yield Disagreement(f"{name}-falsely-holds", f"the limit is {limit}, and the truth at least {least:.2f}")
+        if status == "violated" and most < limit:
+            yield Disagreement(f"{name}-falsely-violated", f"the limit is {limit}, and the truth at most {most:.2f}")
+
+
+def check_freeze(run: Run) -> Iterator[Disagreement]:
+    if run.is_interrupted and run.plan.freezes_lab and "harnessDelay" not in run.verdict["undecidedReasons"]:
+        if any(stall.within(run.load).length > 1 for stall in run.stalls):
+            yield Disagreement("delay-unmentioned", "the lab was frozen for over 1 s, and its report does not say so")
+
+
+CHECKS = [check_outages, check_elections, check_recoveries, check_limits, check_freeze]

@@ -1,0 +1,99 @@
+"""The true outages, elections and failed requests. The logs bound each from below and from above."""
+import bisect
+import itertools
+from typing import NamedTuple
+
+from .run import Run
+from .spans import Span
+from .truth import Request
+
+# The manual's resolution of elections, and the toy's tick.
+ELECTION_TOLERANCE = 0.3 + 0.1
+# The canary's interval, at each end.
+OUTAGE_TOLERANCE = 0.2
+SHARE_TOLERANCE = 0.05
+# A leader that logs nothing for longer may have been frozen or cut off.
+SILENCE_MAX = 0.35
+
+
+class Bounds(NamedTuple):
+    least: float
+    most: float
+
+
+def gaps(run: Run, of_writes: bool) -> list[Span]:
+    """The periods without an acknowledgement."""
+    times = [request.span.end for request in run.requests
+             if request.is_acknowledged and bool(request.writes) == of_writes and run.has_reached_lab(request)]
+    return [Span(*pair) for pair in itertools.pairwise([run.observed.start, *times, run.observed.end])]
+
+
+def outages(run: Run, of_writes: bool) -> list[Span]:
+    """The parts of the load in which requests kept failing and none was acknowledged."""
+    requests = [request for request in run.requests if bool(request.writes) == of_writes]
+    times = [request.span.end for request in requests if request.is_ok]
+    # A follower's referral to the leader says nothing about the service.
+    failures = sorted(request.span for request in requests if not request.is_ok and "to" not in request.answer)
+    found = []
+    for start, end in itertools.pairwise([run.load.start, *times, run.load.end]):
+        inside = failures[bisect.bisect(failures, (start,)):bisect.bisect(failures, (end,))]
+        if len(inside) >= 3:
+            found.append(Span(inside[0].start, min(end, run.load.end, max(span.end for span in inside))))
+    return found
+
+
+def possible_vacancies(run: Run) -> list[Span]:
+    """The periods outside of which a leader ran and reached half of the members."""
+    led = [Span(first["time"], second["time"]) for first, second in itertools.pairwise(run.truth.events("lead"))
+           if first["term"] == second["term"] and second["time"] - min(first["time"], second["contact"]) < SILENCE_MAX]
+    return Span(run.load.start, run.end).without(led)
+
+
+def vacancies(run: Run) -> list[Span]:
+    """The periods from a leader's last sign of life to the election of the next."""
+    signs = [(record["term"], record["time"]) for record in run.truth.events("lead")]
+    signs += [(request.answer["term"], request.span.end)
+              for request in run.truth.requests if "commit" in request.answer]
+    spans = [Span(last, first).within(run.load)
+             for (old_term, last), (new_term, first) in itertools.pairwise(sorted(signs)) if old_term != new_term]
+    return [span for span in spans if span.length > 0]
+
+
+def has_failed(request: Request) -> bool:
+    return not request.is_ok and not request.answer.get("conflict")
+
+
+def failed_share(run: Run) -> Bounds:
+    """Each request weighs as much as the time until its member's next one."""
+    total = failed = unknown = 0.0
+    for member in {request.member for request in run.workload}:
+        own = [request for request in run.workload if request.member == member]
+        own.sort(key=lambda request: request.span)
+        for request, following in itertools.pairwise(own):
+            weight = min(2 * run.timeout, following.span.start - request.span.start)
+            total += weight
+            if following.span.start - request.span.end > 0.25 or not run.has_reached_lab(request):
+                unknown += weight
+            elif has_failed(request):
+                failed += weight
+    if total == 0:
+        return Bounds(0, 1)
+    return Bounds(failed / total - SHARE_TOLERANCE, (failed + unknown) / total + SHARE_TOLERANCE)
+
+
+def limited_figure(run: Run, name: str) -> Bounds:
+    """The values that the lab may measure for the figure that an expectation limits."""
+    if name == "failedRequests":
+        return failed_share(run)
+    if name == "writeOutage":
+        certain, possible, tolerance = outages(run, of_writes=True), gaps(run, of_writes=True), OUTAGE_TOLERANCE
+    else:
+        certain, possible, tolerance = vacancies(run), possible_vacancies(run), ELECTION_TOLERANCE
+    return Bounds(max((span.length - run.lateness(span) for span in certain), default=0) - tolerance,
+                  max((span.length + run.lateness(span) for span in possible), default=0) + tolerance)
+
+
+def service_returns(run: Run, after: float) -> float:
+    """The first acknowledgement of a write that began after a time."""
+    return next((request.span.end for request in run.requests
+                 if request.writes and request.is_acknowledged and request.span.start > after), run.observed.end)

@@ -1,0 +1,122 @@
+"""Runs `tern` on a plan, and leaves in the plan's folder everything that the comparison needs."""
+import contextlib
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import time
+
+from .plan import Plan
+
+POLL_INTERVAL = 0.05
+FREEZE = 1.5
+RUN_SECONDS_MAX = 300
+ASSESSMENT_SECONDS_MAX = 1200
+
+
+def arguments(plan: Plan) -> list[str]:
+    match plan.way:
+        case "set":
+            return ["run", "experiment.yaml", "--repeat", "2"]
+        case "search":
+            return ["explore", "--cluster", "cluster.yaml", "--seeds", str(plan.seed), "--jobs", "1",
+                    "--shrink-for", "0s", "--replays", "0", "--damage-disks"]
+        case "assessment":
+            return ["run", "assess", "--cluster", "cluster.yaml", "--seed", str(plan.seed)]
+    return ["run", "experiment.yaml"]
+
+
+def environment(folder: pathlib.Path) -> dict[str, str]:
+    return {**os.environ, "XDG_STATE_HOME": f"{folder}/state"}
+
+
+class Lab:
+    def __init__(self, program: str) -> None:
+        self.program = program
+
+    def call(self, folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([self.program, *words], cwd=folder, env=environment(folder),
+                              capture_output=True, text=True, timeout=RUN_SECONDS_MAX, check=False)
+
+    def accepts(self, plan: Plan, folder: pathlib.Path) -> bool:
+        plan.write(folder)
+        return self.call(folder, "run", "experiment.yaml", "--dry-run").returncode == 0
+
+    def perform(self, plan: Plan, folder: pathlib.Path) -> None:
+        plan.write(folder)
+        with open(folder / "output.txt", "wb") as output, open(folder / "progress.txt", "wb") as progress:
+            with subprocess.Popen([self.program, *arguments(plan), "--out", "out"], cwd=folder, env=environment(folder),
+                                  stdin=subprocess.DEVNULL, stdout=output, stderr=progress) as process:
+                watcher = Watcher(plan, folder, process)
+                watcher.wait()
+        for original, copy in watcher.copies.items():
+            if (original / "verdict.json").exists():
+                os.link(original / "verdict.json", copy / "verdict.json")
+            else:
+                self.call(folder, "report", str(copy))
+        ending = {"status": process.returncode, "stalls": watcher.stalls, "interrupted": watcher.has_interrupted}
+        (folder / "ending.json").write_text(json.dumps(ending))
+
+
+class Watcher:
+    """Waits for the lab, interrupts it if the plan says so, and measures the stalls of the machine meanwhile."""
+
+    def __init__(self, plan: Plan, folder: pathlib.Path, process: subprocess.Popen[bytes]) -> None:
+        self.plan = plan
+        self.folder = folder
+        self.process = process
+        self.stalls: list[tuple[float, float]] = []
+        self.copies: dict[pathlib.Path, pathlib.Path] = {}
+        self.has_interrupted = False
+
+    def wait(self) -> None:
+        seconds = ASSESSMENT_SECONDS_MAX if self.plan.way == "assessment" else RUN_SECONDS_MAX
+        deadline = time.time() + seconds
+        if self.plan.way == "interrupted":
+            while self.process.poll() is None and time.time() < deadline and not self.has_load_begun():
+                self.watch(0.2)
+            self.interrupt()
+        self.watch(deadline - time.time())
+        self.process.terminate()
+        self.watch(30)
+        self.process.kill()
+
+    def interrupt(self) -> None:
+        self.watch(self.plan.interrupt_after / 2)
+        if self.plan.freezes_lab:
+            begun = time.time()
+            self.process.send_signal(signal.SIGSTOP)
+            try:
+                self.watch(FREEZE)
+            finally:
+                self.process.send_signal(signal.SIGCONT)
+            self.stalls.append((begun, time.time()))
+        self.watch(self.plan.interrupt_after / 2)
+        self.has_interrupted = self.process.poll() is None
+        self.process.send_signal(signal.SIGINT)
+
+    def has_load_begun(self) -> bool:
+        return any(b'"name":"load"' in (copy / "history.jsonl").read_bytes() for copy in self.copies.values())
+
+    def watch(self, seconds: float) -> None:
+        end = time.time() + seconds
+        next_search = 0.0
+        while self.process.poll() is None and time.time() < end:
+            due = time.time() + POLL_INTERVAL
+            if due > next_search:
+                self.link_histories()
+                next_search = due + 1
+            time.sleep(POLL_INTERVAL)
+            if time.time() - due > 0.02:
+                self.stalls.append((due, time.time()))
+
+    def link_histories(self) -> None:
+        """A search deletes the runs that hold, so each history gets a second name."""
+        with contextlib.suppress(FileNotFoundError):
+            for history in [*self.folder.glob("out/history.jsonl"), *self.folder.glob("out/runs/*/history.jsonl")]:
+                if history.parent not in self.copies:
+                    copy = self.folder / "runs" / str(len(self.copies))
+                    copy.mkdir(parents=True)
+                    os.link(history, copy / history.name)
+                    self.copies[history.parent] = copy

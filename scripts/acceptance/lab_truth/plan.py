@@ -1,0 +1,140 @@
+"""Everything that a seed decides, and the cluster and experiment files for it."""
+import dataclasses
+import json
+import pathlib
+import sys
+from typing import Any
+
+Document = dict[str, Any]
+PACKAGE = pathlib.Path(__file__).resolve().parent
+
+# The first value of each habit is the plainest.
+HABITS: dict[str, list[Any]] = {
+    "writes": ["fsync", "fdatasync", "o-dsync", "mapping"],
+    "status": ["none", "renamed", "renamed-from-outside"],
+    "volume": [False, False, False, True],
+    "checkpointsAtStop": [False, True],
+    "damage": ["repairs", "refuses", "exits-later"],
+    "startTime": [0, 0.3, 1.2],
+    "warmUp": [0, 0, 2],
+    "electionTimeout": [0.9, 1.5, 2.2],
+    "demotion": ["follows", "keeps-claim", "exits"],
+    "client": ["redirects-writes", "follows-leader", "keeps-to-member"],
+    "withoutLeader": ["refuses", "hangs", "aborts"],
+    "timeoutText": ["timed out", "Read timed out", "error 110"],
+    "role": ["client", "client", "client", "command", "none"],
+    "roleFails": [False, False, False, True],
+}
+PLAIN_HABITS = {name: values[0] for name, values in HABITS.items()}
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    fault: str
+    # Seconds since the previous step's start, or in a sequential schedule since its end.
+    delay: float = 1
+    length: float = 0
+
+    @property
+    def kind(self) -> str:
+        return self.fault.split()[0]
+
+
+@dataclasses.dataclass(frozen=True)
+class Plan:
+    seed: int = 1
+    way: str = "run"
+    members: int = 3
+    defect: str | None = None
+    habits: Document = dataclasses.field(default_factory=PLAIN_HABITS.copy)
+    workload: str = "set"
+    allows_stale_reads: bool = False
+    promises_isolation: bool = False
+    # Seconds, or a share for failedRequests.
+    limits: dict[str, float] = dataclasses.field(default_factory=dict)
+    is_sequential: bool = True
+    steps: tuple[Step, ...] = ()
+    interrupt_after: float = 0
+    freezes_lab: bool = False
+
+    @classmethod
+    def read(cls, path: pathlib.Path) -> "Plan":
+        document = json.loads(path.read_text())
+        steps = tuple(Step(**step) for step in document["steps"])
+        return cls(**{**document, "steps": steps, "habits": PLAIN_HABITS | document["habits"]})
+
+    def __str__(self) -> str:
+        steps = (", then " if self.is_sequential else ", with ").join(step.fault for step in self.steps)
+        return f"{self.way}, {self.workload} on {self.members}, {self.defect or 'no defect'}: {steps or 'no schedule'}"
+
+    def write(self, folder: pathlib.Path) -> None:
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / "plan.json").write_text(json.dumps(dataclasses.asdict(self)))
+        (folder / "cluster.yaml").write_text(json.dumps(self.cluster(folder)))
+        (folder / "experiment.yaml").write_text(json.dumps(self.experiment()))
+
+    @property
+    def isolation(self) -> str:
+        return "serializable" if self.allows_stale_reads else "strict"
+
+    def server(self, version: str) -> list[str]:
+        if self.habits["volume"]:
+            return ["unshare", "-rm", f"{PACKAGE}/toy/volume.sh", *program("server", version)]
+        return program("server", version, "{dataDirectory}")
+
+    def cluster(self, folder: pathlib.Path) -> Document:
+        place = {"directory": str(PACKAGE), "environment": {"TOY_HOME": str(folder)}}
+        maintenance = {
+            "add": program("admin", "add"), "remove": program("admin", "remove"), "caughtUp": ["true"],
+            "upgrade": self.server("2"), "operations": {"checkpoint": program("admin", "checkpoint")}, "timeout": "10s",
+        }
+        service = {
+            "name": "db", "members": self.members, "command": self.server("1"), "maintenance": maintenance,
+            "ready": {"output": "listening", "timeout": "15s"}, **place,
+        }
+        if self.habits["role"] != "none":
+            service["role"] = "client" if self.habits["role"] == "client" else [f"{PACKAGE}/toy/role.sh"]
+            maintenance["moveLeader"] = program("admin", "moveLeader")
+        if self.habits["demotion"] == "exits" or self.defect == "panics-on-rejoin":
+            service["restart"] = "on-failure"
+        system = {"name": "toy", "client": program("client"), "services": [service], **place}
+        if self.way in ("search", "assessment"):
+            system["promises"] = self.promises()
+        return {"apiVersion": "tern/v1", "kind": "Cluster", "name": "toy", "system": system}
+
+    def promises(self) -> Document:
+        promises = {"linearizable": not self.allows_stale_reads, "failoverTime": "3s", "workloads": [self.workload]}
+        if self.promises_isolation or self.workload == "append":
+            promises["isolation"] = self.isolation
+        return promises
+
+    def experiment(self) -> Document:
+        schedule = []
+        start = end = 0.5
+        for step in self.steps:
+            start = (end if self.is_sequential else start) + step.delay
+            end = max(end, start + step.length)
+            length = {"for": milliseconds(step.length)} if step.length else {}
+            schedule.append({"at": milliseconds(start), "fault": step.fault, **length})
+        expectations: Document = {name: f"{limit:.0%}" if name == "failedRequests" else milliseconds(limit)
+                                  for name, limit in self.limits.items()}
+        if self.workload == "append":
+            expectations["isolation"] = self.isolation
+        else:
+            expectations["linearizable"] = not self.allows_stale_reads
+        size = {"writesPerKey": 20} if self.workload == "set" else {"keys": 3}
+        return {
+            "apiVersion": "tern/v1", "kind": "Experiment", "cluster": "cluster.yaml", "seed": self.seed,
+            "workload": {"kind": self.workload, **size}, "rate": 20, "clients": 2, "clientTimeout": "500ms",
+            "duration": milliseconds(end + 1.5), "sequential": self.is_sequential, "schedule": schedule,
+            "expectations": expectations,
+        }
+
+
+def program(module: str, *arguments: str) -> list[str]:
+    # A run starts dozens of clients, so they skip the site packages.
+    return [sys.executable, "-SE", "-m", f"toy.{module}", *arguments]
+
+
+def milliseconds(seconds: float) -> str:
+    return f"{round(seconds * 1000)}ms"

@@ -1,0 +1,83 @@
+"""One run, as the lab reports it and as the toy logged it, on one clock."""
+import dataclasses
+import json
+import pathlib
+
+from .plan import Document, Plan
+from .spans import Span
+from .truth import Request, Truth, read_lines
+
+
+@dataclasses.dataclass(frozen=True)
+class Disagreement:
+    # Shrinking keeps the kind the same.
+    kind: str
+    detail: str
+
+
+@dataclasses.dataclass(frozen=True)
+class ReportedStep:
+    kind: str
+    span: Span
+    members: set[str]
+    report: Document
+
+
+class Run:
+    """Only the times of the phases and the lab's own delays come from the history."""
+
+    def __init__(self, plan: Plan, folder: pathlib.Path, truths: list[Truth], ending: Document) -> None:
+        self.plan = plan
+        self.verdict: Document = json.loads((folder / "verdict.json").read_text())
+        header, *records = read_lines(folder / "history.jsonl")
+        events = [record for record in records if record["type"] == "event"]
+        self.epoch = float(header["epoch"])
+        self.truth = min((truth for truth in truths if truth.records[0]["time"] > self.epoch),
+                         key=lambda truth: truth.records[0]["time"])
+        self.end = self.time(self.verdict["run"]["duration"])
+        phases = {event.get("name", "loadEnd"): self.time(event["time"])
+                  for event in events if event["event"] in ("phase", "loadEnd")}
+        self.load = Span(phases.get("load", self.end), phases.get("loadEnd", self.end))
+        # The canary goes on during the recovery.
+        self.observed = Span(self.load.start, phases.get("final", self.end))
+        self.is_interrupted = ending["interrupted"] and ending["status"] == 130
+        self.timeout = self.verdict["run"]["clientTimeout"] / 1e9
+        self.stalls = [Span(*stall) for stall in ending["stalls"]]
+        self.lab_delays = [Span(self.time(event["time"] - event["length"]), self.time(event["time"]))
+                           for event in events if event["event"] == "delay"]
+        self.steps = [self.step(fault) for fault in self.verdict["faults"]]
+        self.expectations: dict[str, Document] = {row["name"]: row for row in self.verdict["expectations"]}
+        # The lab's own requests have a longer timeout.
+        self.requests = [request for request in self.truth.requests
+                         if self.observed.widened(0.01).has(request.span.start)
+                         and request.timeout <= self.timeout and not request.is_probe]
+        self.workload = [request for request in self.requests if not request.is_canary]
+
+    def time(self, nanoseconds: int | None) -> float:
+        return self.end if nanoseconds is None else self.epoch + nanoseconds / 1e9
+
+    def span(self, period: Document) -> Span:
+        return Span(self.time(period["from"]), self.time(period.get("to")))
+
+    def step(self, fault: Document) -> ReportedStep:
+        requested = self.span(fault["requested"])
+        end = self.span(fault["effective"] or fault["requested"]).end
+        members = {name for target in fault["resolved"] for name in target.split(">")}
+        return ReportedStep(fault["fault"].split()[0], Span(requested.start, max(requested.end, end)), members, fault)
+
+    def moment(self, time: float) -> str:
+        return f"{time - self.load.start:.2f} s"
+
+    def lateness(self, span: Span) -> float:
+        """The time around a period in which the machine stalled, or the lab says that it was late."""
+        return span.widened(0.3).covered_by(self.stalls + self.lab_delays)
+
+    def has_reached_lab(self, request: Request) -> bool:
+        """Whether the lab certainly got the answer before it gave up."""
+        is_in_time = request.span.length + self.lateness(request.span) < request.timeout + 0.1
+        return is_in_time and not (self.is_interrupted and request.span.end > self.load.end - 0.5)
+
+    @property
+    def sentences(self) -> str:
+        findings = [finding["sentence"] for finding in self.verdict["findings"]]
+        return " ".join([self.verdict["sentence"], *self.verdict["remarks"], *self.verdict["undecided"], *findings])

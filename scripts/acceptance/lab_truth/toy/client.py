@@ -1,0 +1,63 @@
+"""The toy's client. It logs each request with its answer, and repeats only a request that was redirected."""
+import json
+import socket
+import sys
+import time
+
+from .shared import ADDRESS, HABITS, PORT, encode, note
+
+
+class Client:
+    def __init__(self) -> None:
+        self.connections: dict[str, socket.socket] = {}
+
+    def exchange(self, address: str, request: dict, deadline: float) -> dict:
+        connection = self.connections.pop(address, None)
+        outcome = "fail"
+        try:
+            if connection is None:
+                connection = socket.socket()
+                connection.settimeout(max(0.001, deadline - time.time()))
+                connection.connect((address, PORT))
+            outcome = "unknown"
+            connection.sendall(encode({**request, "deadline": deadline}))
+            line = b""
+            while not line.endswith(b"\n"):
+                connection.settimeout(max(0.001, deadline - time.time()))
+                received = connection.recv(65536)
+                if not received:
+                    raise ConnectionError("connection closed")
+                line += received
+        except OSError as error:
+            if connection:
+                connection.close()
+            text = HABITS["timeoutText"] if isinstance(error, TimeoutError) else str(error)
+            return {"outcome": outcome, "error": text}
+        self.connections[address] = connection
+        return json.loads(line)
+
+    def perform(self, request: dict) -> dict:
+        begun = time.time()
+        deadline = begun + request["timeout"]
+        if request["op"] == "open":
+            return {"outcome": "ok", "operations": ["role", "txn"]}
+        answer = self.exchange(ADDRESS, request, deadline)
+        if "to" in answer and HABITS["client"] != "keeps-to-member":
+            answer = self.exchange(answer["to"], request, deadline)
+        if request["op"] == "txn" and answer["outcome"] == "fail" and HABITS["withoutLeader"] == "aborts":
+            answer["conflict"] = "to" not in answer
+        if request["op"] != "role":
+            note("request", begun=begun, request=request, answer=answer)
+        return answer
+
+
+def main() -> None:
+    client = Client()
+    for line in sys.stdin:
+        request = json.loads(line)
+        sys.stdout.buffer.write(encode({**client.perform(request), "id": request["id"]}))
+        sys.stdout.buffer.flush()
+
+
+if __name__ == "__main__":
+    main()

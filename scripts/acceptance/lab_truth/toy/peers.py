@@ -1,0 +1,49 @@
+"""Numbered heartbeats between the members, through which link faults affect the toy."""
+import os
+import socket
+import time
+
+from .shared import ADDRESS, NAME, PORT, note
+from .state import State
+
+
+class Peers:
+    def __init__(self, state: State) -> None:
+        self.state = state
+        self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        self.socket.bind((ADDRESS, PORT))
+        self.socket.setblocking(False)
+        self.number = 0
+        self.received_numbers: dict[str, int] = {}
+        self.received_times: dict[str, str] = {}
+        # For each peer, the time of this member's last heartbeat that it has confirmed.
+        self.confirmed: dict[str, float] = {}
+
+    def send(self) -> None:
+        self.number += 1
+        for name, address in self.state.addresses.items():
+            if name != NAME and name in self.state.members:
+                text = f"{NAME} {os.getpid()} {self.number} {time.time()} {self.received_times.get(name, 0)}"
+                try:
+                    self.socket.sendto(text.encode(), (address, PORT))
+                except OSError:
+                    continue
+
+    def receive(self) -> None:
+        while True:
+            try:
+                name, process, number, sent_at, confirmed = self.socket.recv(200).decode().split()
+            except OSError:
+                return
+            self.received_times[name] = sent_at
+            self.confirmed[name] = max(float(confirmed), self.confirmed.get(name, 0))
+            if int(number) > self.received_numbers.get(process, int(number)) + 1:
+                note("missedHeartbeat", sender=name)
+            self.received_numbers[process] = int(number)
+
+    def last_contact(self, count: int) -> float:
+        """The last time at which this member reached so many members, including itself."""
+        if NAME not in self.state.members:
+            return 0
+        times = [self.confirmed.get(name, 0) for name in self.state.members - {NAME}]
+        return sorted([time.time(), *times], reverse=True)[count - 1]

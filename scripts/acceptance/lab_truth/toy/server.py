@@ -1,0 +1,117 @@
+"""A member of the toy. Its arguments are its version and its data directory."""
+import contextlib
+import json
+import select
+import signal
+import socket
+import sys
+import time
+
+from .disk import Disk
+from .election import Election, leave
+from .peers import Peers
+from .shared import ADDRESS, DEFECT, HABITS, PORT, encode, note
+from .state import State
+from .store import Store, Unavailable
+
+TICK = 0.1
+
+
+class Server:
+    def __init__(self, version: str, disk: Disk) -> None:
+        self.disk = disk
+        self.state = State()
+        self.state.propose("address", address=ADDRESS)
+        self.peers = Peers(self.state)
+        self.election = Election(self.state, self.peers)
+        self.store = Store(self.state, disk, self.election, version)
+        self.listener = socket.create_server((ADDRESS, PORT))
+        self.buffers: dict[socket.socket, bytes] = {}
+        self.is_stopping = False
+        self.next_tick = 0.0
+
+    def stop(self, *_: object) -> None:
+        self.is_stopping = True
+
+    def run(self) -> None:
+        signal.signal(signal.SIGTERM, self.stop)
+        note("ready")
+        print("listening", flush=True)
+        while not self.is_stopping:
+            self.tick_if_due()
+            wait = max(0, self.next_tick - time.time())
+            for connection in select.select([self.listener, *self.buffers], [], [], wait)[0]:
+                self.tick_if_due()
+                if connection is self.listener:
+                    self.buffers[self.listener.accept()[0]] = b""
+                else:
+                    self.serve(connection)
+        if HABITS["checkpointsAtStop"] or DEFECT == "unsynced-snapshot":
+            with contextlib.suppress(OSError):
+                self.disk.checkpoint()
+
+    def tick_if_due(self) -> None:
+        if time.time() < self.next_tick:
+            return
+        self.state.refresh()
+        self.peers.receive()
+        self.peers.send()
+        self.election.tick()
+        with contextlib.suppress(OSError):
+            self.store.copy_commits()
+        if self.disk.is_damaged and time.time() - self.store.started_at > 1.5:
+            leave("damage", "a background check found a damaged index")
+        self.next_tick = time.time() + TICK
+
+    def serve(self, connection: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            if received := connection.recv(65536):
+                *lines, self.buffers[connection] = (self.buffers[connection] + received).split(b"\n")
+                for line in lines:
+                    if answer := self.answer(json.loads(line)):
+                        connection.sendall(encode(answer))
+                return
+        del self.buffers[connection]
+        connection.close()
+
+    def answer(self, request: dict) -> dict | None:
+        self.state.refresh()
+        if request["op"] == "role":
+            return self.role()
+        if time.time() > request["deadline"]:
+            return None
+        try:
+            if request["op"] == "checkpoint":
+                self.disk.checkpoint()
+                return {"outcome": "ok"}
+            return self.store.perform(request)
+        except OSError as error:
+            return {"outcome": "fail", "error": error.strerror or str(error)}
+        except Unavailable:
+            return None if HABITS["withoutLeader"] == "hangs" else {"outcome": "fail", "error": "no leader"}
+
+    def role(self) -> dict:
+        if HABITS["roleFails"] and 3 < (time.time() - self.store.started_at) % 12 < 5.5:
+            note("roleFailure")
+            return {"outcome": "unknown", "error": "too many connections"}
+        return {"outcome": "ok", "role": "leader" if self.election.claims else "follower"}
+
+
+def main(version: str, directory: str) -> None:
+    note("start", version=version)
+    disk = Disk(directory)
+    if disk.is_damaged and HABITS["damage"] == "refuses":
+        leave("damage", "the index is damaged")
+    if not disk.was_empty:
+        time.sleep(HABITS["startTime"])
+    while True:
+        try:
+            disk.open()
+            break
+        except OSError:
+            time.sleep(TICK)
+    Server(version, disk).run()
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,36 @@
+"""The settings and the logs that all processes of one toy cluster share. No fault of the lab reaches them."""
+import json
+import os
+import time
+
+PORT = 7000
+NAME = os.environ["TERN_MEMBER"]
+ADDRESS = os.environ["TERN_ADDRESS"]
+HOME = os.environ["TOY_HOME"]
+# Each run of a set has its own data directories, and so gets its own logs.
+FOLDER = f"{HOME}/truth/" + os.path.relpath(os.environ["TERN_DATA_DIR"], HOME).replace(NAME, "").replace("/", "_")
+
+with open(f"{HOME}/plan.json", encoding="utf-8") as plan_file:
+    PLAN = json.load(plan_file)
+HABITS = PLAN["habits"]
+DEFECT = PLAN["defect"]
+
+
+def encode(message: dict) -> bytes:
+    return json.dumps(message).encode() + b"\n"
+
+
+class Log:
+    """A file of JSON lines. Appends are atomic, so a frozen writer blocks nobody."""
+
+    def __init__(self, name: str) -> None:
+        os.makedirs(FOLDER, exist_ok=True)
+        self.path = f"{FOLDER}/{name}.jsonl"
+        self.descriptor = os.open(self.path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
+
+    def append(self, event: str, **fields: object) -> None:
+        # A kill can cut a write short. The first newline keeps the next record apart from such a fragment.
+        os.write(self.descriptor, b"\n" + encode({"event": event, "time": time.time(), "member": NAME, **fields}))
+
+
+note = Log("events").append

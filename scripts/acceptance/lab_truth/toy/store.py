@@ -1,0 +1,106 @@
+"""Performs requests, with the drawn defect. Each key has a list of values, and a register is the last of them."""
+import os
+import time
+
+from .disk import Disk
+from .election import Election
+from .shared import DEFECT, HABITS, NAME, note
+from .state import State
+
+# A defect of writes affects one in so many.
+DEFECT_PERIOD = 7
+
+
+class Unavailable(Exception):
+    """The request had no effect, because the member knows no leader."""
+
+
+class Store:
+    def __init__(self, state: State, disk: Disk, election: Election, version: str) -> None:
+        self.state = state
+        self.disk = disk
+        self.election = election
+        self.version = version
+        self.started_at = time.time()
+        self.count = 0
+        if DEFECT in ("no-sync", "unsynced-snapshot") and not disk.was_empty:
+            own = {commit["id"] for commit in state.commits.values() if commit["member"] == NAME}
+            if missing := own - disk.ids - state.lost:
+                state.propose("lose", ids=sorted(missing))
+        if DEFECT == "upgrade-hides-data" and version == "2":
+            note("hide", ids=[commit["id"] for commit in state.commits.values() if self.hides(commit)])
+
+    def copy_commits(self) -> None:
+        if missing := self.state.commits.keys() - self.disk.ids:
+            self.disk.store(sorted(missing))
+
+    def hides(self, commit: dict) -> bool:
+        match DEFECT:
+            case "upgrade-hides-data":
+                return commit["version"] < self.version
+            case "stale-reads":
+                return not self.election.is_connected and commit["time"] > self.election.contact
+        return False
+
+    def values(self, key: str) -> list[str]:
+        writes = [write for write in self.state.writes.get(key, []) if write[1]["id"] not in self.state.lost]
+        is_old = bool(writes) and writes[-1][1]["time"] < self.started_at
+        if DEFECT == "unreadable-after-restart" and is_old and not self.disk.was_empty and not self.election.leads:
+            raise OSError("checksum mismatch")
+        shown = [value for value, commit in writes if not self.hides(commit)]
+        if len(shown) < len(writes):
+            note("defect", effect="stale" if DEFECT == "stale-reads" else "hidden", key=key)
+        return shown
+
+    def perform(self, request: dict) -> dict:
+        steps = request.get("steps", [request])
+        is_read = all(step["op"] in ("read", "list", "readList") for step in steps)
+        if not self.election.leads and not (is_read and DEFECT == "stale-reads"):
+            if not self.election.has_leader or self.state.leader in ("", NAME):
+                raise Unavailable
+            if not is_read or HABITS["client"] == "follows-leader":
+                return {"outcome": "fail", "error": "not the leader", "to": self.state.addresses[self.state.leader]}
+        answer: dict = {"outcome": "ok", "server": NAME, "term": self.state.term}
+        writes: list[tuple[str, str]] = []
+        for step in steps:
+            self.evaluate(step, answer, writes)
+        if writes:
+            answer.update(self.commit(writes))
+        return answer
+
+    def evaluate(self, step: dict, answer: dict, writes: list[tuple[str, str]]) -> None:
+        key = step["key"]
+        match step["op"]:
+            case "read":
+                answer["value"] = [None, *self.values(key)][-1]
+            case "list":
+                answer["values"] = self.values(key)
+            case "cas":
+                answer["matched"] = [None, *self.values(key)][-1] == step["expected"]
+            case "readList":
+                own = [value for written, value in writes if written == key]
+                answer.setdefault("values", []).append(self.values(key) + own)
+            case "append":
+                answer.setdefault("values", []).append(None)
+        if "value" in step and answer.get("matched", True):
+            writes.append((key, step["value"]))
+
+    def commit(self, writes: list[tuple[str, str]]) -> dict:
+        self.count += 1
+        commit = f"{NAME}-{os.getpid()}-{self.count}"
+        # These defects need a change of the leader, so some runs never trigger them.
+        defect = DEFECT if self.state.term > 1 and self.count % DEFECT_PERIOD == 0 else None
+        self.disk.store([commit])
+        answer = {"commit": commit}
+        if defect == "drops-writes":
+            self.state.propose("lose", ids=[commit])
+        elif defect == "applies-twice":
+            note("defect", effect="duplicate", key=writes[0][0])
+            writes = writes * 2
+        elif defect == "applies-refused-writes":
+            note("defect", effect="refused", key=writes[0][0])
+            answer.update(outcome="fail", error="rolled back")
+        self.state.propose("commit", id=commit, term=self.election.term, version=self.version, writes=writes)
+        if commit not in self.state.commits:
+            raise Unavailable
+        return answer
