@@ -54,7 +54,9 @@ def refused_step_causes(run: Run, fault: str, due: float) -> Iterator[str]:
             yield "overlapping steps"
         if any(vacancy.widened(0.3).has(due) for vacancy in figures.vacancies(run)):
             yield "a step during an election"
-    if 1 in (len(members), run.plan.members) or not set(re.findall(r"db\d+", fault)) <= members:
+    needed = 3 if fault.startswith(("ring", "bridge")) else 2
+    is_target_gone = not set(re.findall(r"db\d+", fault)) <= members
+    if min(len(members), run.plan.members) < needed or is_target_gone or fault == "bridge @all":
         yield "too few members for a step"
 
 

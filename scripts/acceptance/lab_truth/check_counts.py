@@ -32,7 +32,7 @@ def check_failures_of_steps(run: Run) -> Iterator[Disagreement]:
         ends = [outage.end for outage in outages if step.span.widened(0.1).has(outage.start)]
         end = max([run.span(step.report["requested"]).end, *ends])
         end = min([end, *(other.span.start for other in run.steps if other is not step and other.span.end > start)])
-        inner = Span(start, end).widened(-0.1 - run.lateness(Span(start, end)))
+        inner = Span(start, end).widened(-0.1 - run.lateness_at_ends(Span(start, end)))
         least = sum(figures.has_failed(request) and inner.has(request.span.start) and run.has_reached_lab(request)
                     for request in run.workload)
         reported = step.report["failedRequests"]["failed"]

@@ -20,10 +20,13 @@ def worst(verdicts: list[str]) -> str:
 
 def check_verdict(run: Run) -> Iterator[Disagreement]:
     parts = [row["status"] for row in run.expectations.values()] + ["violated" for _ in run.verdict["violations"]]
-    if run.verdict["undecided"] or (run.is_interrupted and run.observed.end == run.end):
+    has_failed_step = any(step.report["outcome"] != "effective" for step in run.steps)
+    if run.verdict["undecided"] or has_failed_step or (run.is_interrupted and run.observed.end == run.end):
         parts.append("inconclusive")
     if run.verdict["verdict"] != worst(parts):
         yield Disagreement("verdict-differs-from-parts", f"they give {worst(parts)}, yet: {run.verdict['sentence']}")
+    if run.verdict["verdict"] == "inconclusive" and not run.verdict["undecided"]:
+        yield Disagreement("reason-unlisted", f"the list `undecided` is empty, yet: {run.verdict['sentence']}")
 
 
 def procedure(run: Run, kinds: tuple[str, ...]) -> list[Span]:

@@ -10,16 +10,19 @@ from .spans import Span
 
 def compare_periods(run: Run, name: str, reported: list[Document], certain: list[Span], possible: list[Span],
                     tolerance: float) -> Iterator[Disagreement]:
-    for span in certain:
-        listed = sum(entry["length"] / 1e9 for entry in reported if run.span(entry).overlaps(span))
-        if listed < span.length - tolerance - run.lateness(span):
+    for whole in certain:
+        entries = [entry for entry in reported if run.span(entry).overlaps(whole)]
+        listed = sum(entry["length"] / 1e9 for entry in entries)
+        # The lab need not follow it beyond the load, unless it claims to know its end.
+        span = whole if entries and entries[-1]["ended"] else whole.within(run.load)
+        if listed < span.length - tolerance - run.lateness_at_ends(span):
             yield Disagreement(f"{name}-too-short", f"the one at {run.moment(span.start)} lasted at least "
                                f"{span.length:.2f} s, and the lab lists {listed:.2f} s")
     for entry in reported:
         span = run.span(entry)
         claimed = (entry["range"]["min"] if entry.get("range") else entry["length"]) / 1e9
         most = max((other.length for other in possible if other.overlaps(span)), default=0)
-        if claimed > most + tolerance + run.lateness(span):
+        if claimed > most + tolerance + run.lateness_at_ends(span):
             yield Disagreement(f"{name}-too-long", f"the one at {run.moment(span.start)} lasted at most "
                                f"{most:.2f} s, and the lab is sure of {claimed:.2f} s")
 
@@ -48,7 +51,7 @@ def check_recoveries(run: Run) -> Iterator[Disagreement]:
         reported = step.report["recovery"] / 1e9
         for outage in outages:
             rest = Span(step.span.end, outage.end)
-            if outage.has(step.span.end) and reported < rest.length - OUTAGE_TOLERANCE - run.lateness(rest):
+            if outage.has(step.span.end) and reported < rest.length - OUTAGE_TOLERANCE - run.lateness_at_ends(rest):
                 yield Disagreement("recovery-too-short", f"writes failed for {rest.length:.2f} s after "
                                    f"{step.report['fault']}, and the lab says {reported:.2f} s")
 

@@ -43,6 +43,22 @@ def draw_system(seed: int, generator: random.Random) -> Plan:
         interrupt_after=generator.choice([2, 4, 6]), freezes_lab=generator.random() < 0.5)
 
 
+def is_useful(plan: Plan, step: Step) -> bool:
+    """Leaves out steps that pass a dry run and cannot act. One seed in eight keeps them, to test the lab's account."""
+    if plan.seed % 8 == 0:
+        return True
+    earlier = [other.kind for other in plan.steps]
+    members = plan.members + earlier.count("add") - earlier.count("remove")
+    match step.kind:
+        case "ring" | "bridge":
+            return members >= 3 and "@all" not in step.fault
+        case "remove" | "replace" | "move-leader":
+            return members >= 2 and step.fault != "move-leader @leader"
+        case "downgrade":
+            return earlier.count("upgrade") > earlier.count("downgrade")
+    return True
+
+
 def draw_plan(seed: int, kinds: list[Kind], accepts: Callable[[Plan], bool]) -> Plan:
     generator = random.Random(seed)
     plan = draw_system(seed, generator)
@@ -63,7 +79,7 @@ def draw_plan(seed: int, kinds: list[Kind], accepts: Callable[[Plan], bool]) -> 
         if kind.is_operation and has_operation and not plan.is_sequential:
             delay += OPERATION_SECONDS
         longer = dataclasses.replace(plan, steps=(*plan.steps, Step(fault, delay, length)))
-        if accepts(longer):
+        if is_useful(plan, longer.steps[-1]) and accepts(longer):
             plan = longer
             has_operation |= kind.is_operation
         if len(plan.steps) == count:

@@ -29,16 +29,16 @@ def gaps(run: Run, of_writes: bool) -> list[Span]:
 
 
 def outages(run: Run, of_writes: bool) -> list[Span]:
-    """The parts of the load in which requests kept failing and none was acknowledged."""
+    """The periods in which requests kept failing and none was acknowledged."""
     requests = [request for request in run.requests if bool(request.writes) == of_writes]
     times = [request.span.end for request in requests if request.is_ok]
     # A follower's referral to the leader says nothing about the service.
     failures = sorted(request.span for request in requests if not request.is_ok and "to" not in request.answer)
     found = []
-    for start, end in itertools.pairwise([run.load.start, *times, run.load.end]):
+    for start, end in itertools.pairwise([run.observed.start, *times, run.observed.end]):
         inside = failures[bisect.bisect(failures, (start,)):bisect.bisect(failures, (end,))]
         if len(inside) >= 3:
-            found.append(Span(inside[0].start, min(end, run.load.end, max(span.end for span in inside))))
+            found.append(Span(inside[0].start, min(end, max(span.end for span in inside))))
     return found
 
 

@@ -103,10 +103,10 @@ class Watcher:
         end = time.time() + seconds
         next_search = 0.0
         while self.process.poll() is None and time.time() < end:
-            due = time.time() + POLL_INTERVAL
-            if due > next_search:
+            if time.time() > next_search:
                 self.link_histories()
-                next_search = due + 1
+                next_search = time.time() + 1
+            due = time.time() + POLL_INTERVAL
             time.sleep(POLL_INTERVAL)
             if time.time() - due > 0.02:
                 self.stalls.append((due, time.time()))

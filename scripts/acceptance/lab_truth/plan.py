@@ -20,7 +20,7 @@ HABITS: dict[str, list[Any]] = {
     "electionTimeout": [0.9, 1.5, 2.2],
     "demotion": ["follows", "keeps-claim", "exits"],
     "client": ["redirects-writes", "follows-leader", "keeps-to-member"],
-    "withoutLeader": ["refuses", "hangs", "aborts"],
+    "refusal": ["refuses", "hangs", "aborts"],
     "timeoutText": ["timed out", "Read timed out", "error 110"],
     "role": ["client", "client", "client", "command", "none"],
     "roleFails": [False, False, False, True],

@@ -7,6 +7,8 @@ from .plan import Document, Plan
 from .spans import Span
 from .truth import Request, Truth, read_lines
 
+LAB_TIMEOUT = 5
+
 
 @dataclasses.dataclass(frozen=True)
 class Disagreement:
@@ -47,11 +49,16 @@ class Run:
                            for event in events if event["event"] == "delay"]
         self.steps = [self.step(fault) for fault in self.verdict["faults"]]
         self.expectations: dict[str, Document] = {row["name"]: row for row in self.verdict["expectations"]}
-        # The lab's own requests have a longer timeout.
-        self.requests = [request for request in self.truth.requests
-                         if self.observed.widened(0.01).has(request.span.start)
-                         and request.timeout <= self.timeout and not request.is_probe]
+        self.requests = self.load_requests()
         self.workload = [request for request in self.requests if not request.is_canary]
+
+    def load_requests(self) -> list[Request]:
+        """Those of the workload and the canary. The lab's own clients have a long timeout, and write only probes."""
+        requests = [request for request in self.truth.requests
+                    if self.observed.widened(0.01).has(request.span.start) and not request.is_probe]
+        writers = {request.process for request in requests if request.writes}
+        return [request for request in requests if request.timeout < LAB_TIMEOUT
+                or (request.timeout <= self.timeout and request.process in writers)]
 
     def time(self, nanoseconds: int | None) -> float:
         return self.end if nanoseconds is None else self.epoch + nanoseconds / 1e9
@@ -71,6 +78,12 @@ class Run:
     def lateness(self, span: Span) -> float:
         """The time around a period in which the machine stalled, or the lab says that it was late."""
         return span.widened(0.3).covered_by(self.stalls + self.lab_delays)
+
+    def lateness_at_ends(self, span: Span) -> float:
+        """A delay in the middle of a period does not change its measured length."""
+        delays = self.stalls + self.lab_delays
+        near = [delay for delay in delays if any(delay.widened(0.3).has(end) for end in span)]
+        return Span(self.epoch, self.end).covered_by(near)
 
     def has_reached_lab(self, request: Request) -> bool:
         """Whether the lab certainly got the answer before it gave up."""

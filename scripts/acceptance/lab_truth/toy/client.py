@@ -1,5 +1,6 @@
 """The toy's client. It logs each request with its answer, and repeats only a request that was redirected."""
 import json
+import os
 import socket
 import sys
 import time
@@ -44,10 +45,8 @@ class Client:
         answer = self.exchange(ADDRESS, request, deadline)
         if "to" in answer and HABITS["client"] != "keeps-to-member":
             answer = self.exchange(answer["to"], request, deadline)
-        if request["op"] == "txn" and answer["outcome"] == "fail" and HABITS["withoutLeader"] == "aborts":
-            answer["conflict"] = "to" not in answer
         if request["op"] != "role":
-            note("request", begun=begun, request=request, answer=answer)
+            note("request", process=os.getpid(), begun=begun, request=request, answer=answer)
         return answer
 
 

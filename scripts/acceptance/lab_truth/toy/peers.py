@@ -1,5 +1,6 @@
 """Numbered heartbeats between the members, through which link faults affect the toy."""
 import os
+import select
 import socket
 import time
 
@@ -13,6 +14,7 @@ class Peers:
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         self.socket.bind((ADDRESS, PORT))
         self.socket.setblocking(False)
+        self.connections: dict[str, socket.socket] = {}
         self.number = 0
         self.received_numbers: dict[str, int] = {}
         self.received_times: dict[str, str] = {}
@@ -23,11 +25,22 @@ class Peers:
         self.number += 1
         for name, address in self.state.addresses.items():
             if name != NAME and name in self.state.members:
+                self.keep_connection(address)
                 text = f"{NAME} {os.getpid()} {self.number} {time.time()} {self.received_times.get(name, 0)}"
                 try:
                     self.socket.sendto(text.encode(), (address, PORT))
                 except OSError:
                     continue
+
+    def keep_connection(self, address: str) -> None:
+        """The connection carries nothing, so it is readable only when it has ended. A reset needs one."""
+        if connection := self.connections.get(address):
+            if not select.select([connection], [], [], 0)[0]:
+                return
+            connection.close()
+        connection = self.connections[address] = socket.socket()
+        connection.setblocking(False)
+        connection.connect_ex((address, PORT))
 
     def receive(self) -> None:
         while True:

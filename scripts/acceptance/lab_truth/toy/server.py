@@ -17,6 +17,11 @@ from .store import Store, Unavailable
 TICK = 0.1
 
 
+def refusal(request: dict, error: str) -> dict:
+    is_conflict = HABITS["refusal"] == "aborts" and any("value" in step for step in request.get("steps", []))
+    return {"outcome": "fail", "error": error, "conflict": is_conflict}
+
+
 class Server:
     def __init__(self, version: str, disk: Disk) -> None:
         self.disk = disk
@@ -86,9 +91,9 @@ class Server:
                 return {"outcome": "ok"}
             return self.store.perform(request)
         except OSError as error:
-            return {"outcome": "fail", "error": error.strerror or str(error)}
+            return refusal(request, error.strerror or str(error))
         except Unavailable:
-            return None if HABITS["withoutLeader"] == "hangs" else {"outcome": "fail", "error": "no leader"}
+            return None if HABITS["refusal"] == "hangs" else refusal(request, "no leader")
 
     def role(self) -> dict:
         if HABITS["roleFails"] and 3 < (time.time() - self.store.started_at) % 12 < 5.5:
