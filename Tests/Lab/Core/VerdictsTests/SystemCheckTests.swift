@@ -364,7 +364,7 @@ import Verdicts
         tracker.take(.role("master"), from: "a")
         tracker.take(.role("master"), from: "b")
         #expect(tracker.leader == "b" && !tracker.mayBeStale)
-        tracker.take(.unknown, from: "b")
+        tracker.take(.role("slave"), from: "b")
         #expect(tracker.leader == "a" && tracker.mayBeStale)
     }
 
