@@ -27,7 +27,7 @@ enum VerdictJSON {
             ("latency", Self.latency(report.latency)),
             ("expectations", .array(report.expectations.map(Self.expectation))),
             ("violations", .array(report.outcome.violations.map { Self.finding($0, report) })),
-            ("undecided", .strings(report.outcome.undecided.map(\.sentence))),
+            ("undecided", .strings(report.judgement.doubts)),
             (
                 "undecidedReasons",
                 .strings(report.judgement.undecided.map(\.reason.rawValue).distinct)

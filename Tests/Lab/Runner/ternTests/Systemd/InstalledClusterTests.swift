@@ -164,7 +164,7 @@ import Testing
         try await TestBed.hosts.run(
             #"""
             build() {
-                printf '#!/bin/sh\n[ "$1" != --version ] || exec echo "etcd Version: %s"\nexec %s "$@"\n' "$1" "$TERN_ETCD" >store
+                printf '#!/bin/sh\n[ "$1" != --version ] || exec echo "etcd Version: %s"\nexec %s "$@"\n' "$1" /usr/bin/etcd >store
                 chmod +x store
             }
             has_copy() { ssh host2 "$(ssh host2 systemctl show -p ExecStart tern-lab-n2 | grep -oP 'path=\K\S+')" --version | grep -q "$1"; }
