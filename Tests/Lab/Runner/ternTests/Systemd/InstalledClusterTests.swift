@@ -164,10 +164,11 @@ import Testing
         try await TestBed.hosts.run(
             #"""
             build() {
-                printf '#!/bin/sh\n[ "$1" != --version ] || exec echo "etcd Version: %s"\nexec %s "$@"\n' "$1" /usr/bin/etcd >store
+                printf '#!/bin/sh\n[ "$1" != --version ] || exec echo "etcd Version: %s"\nexec /opt/etcd "$@"\n' "$1" >store
                 chmod +x store
             }
             has_copy() { ssh host2 "$(ssh host2 systemctl show -p ExecStart tern-lab-n2 | grep -oP 'path=\K\S+')" --version | grep -q "$1"; }
+            on_hosts "cp $TERN_ETCD /opt/etcd"
             build 3.4.23
             hosts 'copyBinary: true' 'store: {kind: etcd, binary: ./store}' >lab.yaml
             exits 0 units install lab.yaml
