@@ -408,7 +408,7 @@ private typealias Run = TimedRun
         try run.fault("slow n1 n2 5ms", ["n1>n2"], 1_000..<8_000)
         try run.fault("kill @all", ["n1", "n2", "n3"], 4_000..<6_000)
         run.leads("n2", 3, at: 6_500)
-        #expect(run.course.outages.map(\.failedRequests.application.text) == ["0%", "99.0%"])
+        #expect(run.course.outages.map(\.failedRequests.application.text) == ["0%", "99.2%"])
         #expect(run.course.outages.map(\.termsBurnt) == [0, 1])
     }
 

@@ -45,6 +45,16 @@ import Timelines
         #expect(run.course.elections.count == elections && run.course.vacancies.count == 1)
     }
 
+    @Test func `slow writes in one term are no time without a leader`() {
+        var run = TimedRun { time, _ in
+            .write(term: 0, after: (2_000..<6_000).contains(time) ? 800 : 1)
+        }
+        run.history.header = [.init("system", "toy"), .init("subject", "terms")]
+        #expect(!run.course.possibleVacancies.isEmpty)
+        run.history.events[0].fields.append(.init("systemTerm", "5"))
+        #expect(run.course.possibleVacancies.isEmpty)
+    }
+
     @Test func `a new claim does not inherit the term of an old one`() {
         var tracker = RoleTracker()
         tracker.take(.role("leader", term: 3), from: "a")

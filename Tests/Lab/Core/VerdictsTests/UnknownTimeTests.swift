@@ -93,6 +93,23 @@ import Verdicts
         #expect(tracker.leader == nil)
     }
 
+    @Test func `the last burst of a steady latency is no outage`() {
+        var run = TimedRun { time, _ in
+            guard time < 10_020 else { return .write(term: 0) }
+            return time % 500 < 60 && time < 10_000 ? .write(term: 0, after: 500) : .unsent
+        }
+        run.history.header = [.init("system", "toy")]
+        #expect(run.gaps.isEmpty)
+    }
+
+    @Test func `a member's fault is over when its apiserver is back in the endpoint`() throws {
+        var run = TimedRun { _, _ in .write() }
+        try run.fault("isolate n3", ["n3>n1", "n1>n3", "n3>n2", "n2>n3"], 2_000..<6_000)
+        run.event("endpoint", [("apiserver", "api3"), ("state", "down")], at: 4_000)
+        run.event("endpoint", [("apiserver", "api3"), ("state", "up")], at: 13_000)
+        #expect(run.course.outages.map(\.recovery) == [7_000 * Self.millisecond])
+    }
+
     @Test func `a restart has the failed requests until writes resume`() throws {
         var run = self.system(failing: 2_000..<5_000)
         try run.fault("restart n1", ["n1"], 2_000..<2_100)

@@ -89,6 +89,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [("7", "db1 leads in term 7"), ("", "db1 leads, no")])
+    func `a role command gives the term, without which no run starts`(
+        term: String,
+        status: String
+    ) async throws {
+        let role =
+            "terms: true\n      role: [sh, -c, 'test {name} = db1 && echo leader \(term) || echo spare']"
+        try await Shell.use { shell in
+            try self.write(in: shell, replacing: "role: client", with: role)
+            try await shell.succeed("up", "system.yaml")
+            #expect(self.words(of: try await shell.succeed("status")).contains(status))
+        }
+        guard term.isEmpty else { return }
+        let shell = try Shell(experiment: "workload: {kind: set}", cluster: "./system.yaml")
+        try self.write(in: shell, replacing: "role: client", with: role)
+        let result = try await shell.tern("run", "try.yaml")
+        #expect(result.status == 3 && self.words(of: result).contains("without an integer term"))
+    }
+
     @Test(arguments: ["--setting=x=1", "--vary=settings.x=1,2"])
     func `an undeclared setting is refused`(_ option: String) async throws {
         let shell = try Shell(experiment: "", cluster: "./system.yaml")

@@ -206,6 +206,11 @@ struct RoleClaims: LeaderEvidence {
         let state = self.states.state(at: operation.call)
         guard state.isAwake(route), state.cluster.hear(route, claim.member) else { return false }
         let wait = self.requests.wait(of: operation)
+        // A write that a leader completes within its own term was only slow.
+        let endsInTerm =
+            self.reportedTerms[claim.term] != nil
+            && wait.upperBound < self.poll(before: claim.time.upperBound).lowerBound
+        if operation.outcome == .ok, endsInTerm { return false }
         return wait.clamped(to: claim.time).count > Self.resolution
             || self.requests.hasFailed(operation) && wait.upperBound < claim.time.upperBound
     }

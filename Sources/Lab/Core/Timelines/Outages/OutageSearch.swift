@@ -44,6 +44,8 @@ struct OutageSearch {
     private let majority: MajorityTime?
     /// Whether an endpoint can be a load balancer, which fails some requests all the time.
     private let mayBeBalanced: Bool
+    /// Whether few requests can be open at once, so that slow answers come in bursts.
+    private let hasFewOpenRequests: Bool
 
     init(for wanted: OperationClass, in requests: LoadRequests, majority: MajorityTime) {
         let history = requests.history
@@ -85,6 +87,7 @@ struct OutageSearch {
             limit ?? .max,
             Self.ordinaryGap(atLatency: latencies.isEmpty ? 0 : latencies.percentile(25))
         )
+        self.hasFewOpenRequests = !history.hasEtcdAPI
         self.mayBeBalanced = history.isOfExistingCluster || requests.isBalanced
         self.majority = wanted == .serializableRead ? nil : majority
     }
@@ -181,10 +184,12 @@ struct OutageSearch {
         guard gap.count > History.canaryInterval, let own = self.byMember[member] else {
             return false
         }
-        let ordinary = min(
-            self.ordinaryMax,
-            Self.ordinaryGap(atLatency: self.latency(after: gap.upperBound))
-        )
+        var explained = Self.ordinaryGap(atLatency: self.latency(after: gap.upperBound))
+        if self.hasFewOpenRequests {
+            let steady = Self.leastLatency(of: own, before: gap.lowerBound)
+            explained = max(explained, History.canaryInterval + steady)
+        }
+        let ordinary = min(self.ordinaryMax, explained)
         var first = own.countInFront { $0.time.lowerBound < gap.lowerBound }
         // A request that failed, and was overdue while others were served, was lost before the gap.
         while let earlier = own[..<first].last, earlier.time.upperBound > gap.lowerBound,
@@ -202,6 +207,16 @@ struct OutageSearch {
         )
         let chance = own[first..<last].reduce(1.0) { chance, _ in chance * rate }
         return inVain > ordinary && chance < Self.chanceMax
+    }
+
+    /// The shortest wait among the last attempts before a time; 0 if one of them failed.
+    private static func leastLatency(of attempts: [Attempt], before time: Int64) -> Int64 {
+        let earlier = attempts[..<attempts.countInFront { $0.time.lowerBound < time }]
+        let ended = earlier.reversed().lazy.filter { $0.time.upperBound <= time }
+        let waits = ended.prefix(Self.latencySamples).map {
+            $0.isAcknowledged ? Int64($0.time.count) : 0
+        }
+        return waits.min() ?? 0
     }
 
     /// The latency of the requests that follow a gap, which did not wait for its end; 0 without any.

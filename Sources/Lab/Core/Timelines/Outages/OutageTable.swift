@@ -229,6 +229,18 @@ final class OutageTable {
             guard setbacks.length <= Leaderships.resolution else { return nil }
             recovered = max(recovered, moment)
         }
+        // A fault on a member also takes out the apiservers that depend on it.
+        for removal in self.removals where removal.overlaps(healed..<healed + 1) {
+            guard let start = removal.start, start >= fault.requestedStart else { continue }
+            // Beside another fault, the cause of a removal is unknown.
+            let active = self.course.faults.count { $0.window(until: self.end).contains(start) }
+            if active > 1, !fault.hit.contains(removal.apiserver) { return nil }
+            let end = min(reach, self.timeline.loadEnd)
+            guard let back = self.returnToEndpoint(of: removal.apiserver, from: healed, end) else {
+                return nil
+            }
+            recovered = max(recovered, back)
+        }
         return self.course.delayedResponses.contains(recovered) ? nil : recovered - healed
     }
 

@@ -36,6 +36,7 @@ struct SystemTarget: LoadTarget {
                 "\(system.name) does not serve: \(problem); the logs, with client.log, are in \(supervision.directory.logsPath)"
             )
         }
+        if system.hasTerms { try await self.requireTerm() }
     }
 
     private var cluster: ResolvedCluster { self.supervision.roster.access.cluster }
@@ -166,14 +167,26 @@ struct SystemTarget: LoadTarget {
         return problem
     }
 
-    private func roleProblem() async throws -> String? {
+    /// The answers of the members that claim to lead.
+    private func claims() async throws -> [MemberObservation] {
         let answers = try await self.supervision.client.status().members.compactMap(\.observation)
-        let claims = answers.filter { $0.role.map(RoleTracker.isLeader) ?? false }
-        if self.system.hasTerms, let claim = claims.first(where: { $0.systemTerm == nil }) {
-            return
-                "the service has terms: true, but the role of \(claim.member) comes without an integer term"
+        return answers.filter { $0.role.map(RoleTracker.isLeader) ?? false }
+    }
+
+    private func requireTerm() async throws {
+        var lacking: String?
+        try await pollUntil(within: .seconds(3)) {
+            lacking = try await self.claims().first { $0.systemTerm == nil }?.member
+            return lacking == nil
         }
-        let leaders = claims.count
+        guard let lacking else { return }
+        throw ControlError(
+            "the role of \(lacking) comes without an integer term; report one, or remove terms: true"
+        )
+    }
+
+    private func roleProblem() async throws -> String? {
+        let leaders = try await self.claims().count
         guard self.system.hasRoles, leaders != 1 else { return nil }
         return
             "\(leaders == 0 ? "no" : "more than one") member has the role leader, primary or master"
