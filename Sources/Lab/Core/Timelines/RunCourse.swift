@@ -41,7 +41,7 @@ package struct RunCourse: Sendable {
     package let catchUps: CatchUps
     /// See `History.delayedResponses`.
     let delayedResponses: Set<Int64>
-    private let requests: LoadRequests
+    let requests: LoadRequests
 
     /// Works it out; the faults are those of the history's events unless others are given.
     package init(of history: History, faults: [FaultRecord]? = nil) {

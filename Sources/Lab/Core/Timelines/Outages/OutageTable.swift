@@ -161,14 +161,15 @@ final class OutageTable {
         )
     }
 
-    /// The moment after the last call in a period that was not acknowledged, or the period's start.
+    /// The moment after the last failed call in a period, or the period's start.
     ///
     /// The rest of a recovery would only dilute the share of failed requests.
     private func endOfFailures(in time: Range<Int64>) -> Int64 {
-        let operations = self.history.operations
+        let operations = self.course.requests.sent
         let calls = operations[operations.countInFront { $0.call < time.lowerBound }...]
             .prefix { $0.call < time.upperBound }
-        return calls.last { $0.outcome != .ok }.map { $0.call + 1 } ?? time.lowerBound
+        return calls.last(where: self.course.requests.hasFailed).map { $0.call + 1 }
+            ?? time.lowerBound
     }
 
     /// Where a fault's consequences stop being its own: at the start of the next fault that begins
