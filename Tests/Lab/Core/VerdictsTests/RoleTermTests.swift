@@ -47,7 +47,7 @@ import Timelines
 
     @Test func `slow writes in one term are no time without a leader`() {
         var run = TimedRun { time, _ in
-            .write(term: 0, after: (2_000..<6_000).contains(time) ? 800 : 1)
+            .write(term: 0, after: (2_000..<4_000).contains(time) ? 4_000 - time : 1)
         }
         run.history.header = [.init("system", "toy"), .init("subject", "terms")]
         #expect(!run.course.possibleVacancies.isEmpty)
