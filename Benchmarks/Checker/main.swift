@@ -90,7 +90,9 @@ func measure(_ path: String) throws {
 func search(_ path: String) throws {
     let bytes = [UInt8](try Data(contentsOf: URL(fileURLWithPath: path)))
     let isLog = path.hasSuffix(".log")
-    let history = ValueHistory(of: try isLog ? JepsenReader.read(bytes) : PorcupineReader.read(bytes))
+    let history = ValueHistory(
+        of: try isLog ? JepsenReader.read(bytes) : PorcupineReader.read(bytes)
+    )
     var rounds = 0
     let start = processorTime()
     var verdict = SearchVerdict.linearizable

@@ -150,7 +150,8 @@ struct Wording: Sendable {
     }
 
     func moment(_ time: Int64) -> String {
-        self.history.imported.map { "\($0.positionNoun) \(time)" } ?? self.history.clock.preciseMoment(time)
+        self.history.imported.map { "\($0.positionNoun) \(time)" }
+            ?? self.history.clock.preciseMoment(time)
     }
 
     private func step(_ step: Step) -> String {

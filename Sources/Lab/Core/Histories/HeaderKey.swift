@@ -1,7 +1,8 @@
 /// The fields of a history's header; `docs/reference/history-format.md` describes them.
 package enum HeaderKey: String {
     case run, experiment, title, description, seed, startedAt, command, lab, epoch, expected
-    case cluster, store, system, subject, lacks, security, links, zones, conditions, data, privateData
+    case cluster, store, system, subject, lacks, security, links, zones, conditions, data,
+        privateData
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
     case program, dependencies, kubernetes, apiservers, components, controllerLease
     case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,

@@ -90,7 +90,8 @@ extension ClusterStatus {
     /// Who runs, as the processes say, and hears whom, as the faults in force do.
     package var reachability: Reachability {
         var cluster = Reachability(
-            members: self.systemVoters ?? self.members.filter { $0.isLearner != true }.map(\.process.member),
+            members: self.systemVoters
+                ?? self.members.filter { $0.isLearner != true }.map(\.process.member),
             under: self.activeFaults,
             at: self.time
         )

@@ -35,7 +35,9 @@ import Testing
 
     @Test func `of Porcupine's key-value tests get Porcupine's verdict`() throws {
         for (file, isLinearizable) in try Self.expected("kv") {
-            let history = ValueHistory(of: try PorcupineReader.read([UInt8](Data(contentsOf: file))))
+            let history = ValueHistory(
+                of: try PorcupineReader.read([UInt8](Data(contentsOf: file)))
+            )
             let verdict = LinearizabilitySearch().check(history)
             #expect((verdict == .linearizable) == isLinearizable, "\(file.lastPathComponent)")
         }

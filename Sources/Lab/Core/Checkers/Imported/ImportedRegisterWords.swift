@@ -9,7 +9,8 @@ struct ImportedRegisterWords {
     func violation(of evidence: [ValueOperation]) -> Violation {
         let blocked = evidence[0]
         let key = self.history.symbols.text(of: blocked.key)
-        let initial = self.history.initial.map { "\"\(self.history.symbols.text(of: $0))\"" } ?? "nil"
+        let initial =
+            self.history.initial.map { "\"\(self.history.symbols.text(of: $0))\"" } ?? "nil"
         return Violation(
             name: "no-legal-order",
             sentence: "No order of the operations on a key explains their results.",
@@ -27,8 +28,11 @@ struct ImportedRegisterWords {
     }
 
     private func words(_ operation: ValueOperation) -> String {
-        let end = operation.ret == .max ? "no response" : "response in \(self.positionNoun) \(operation.ret)"
-        return "\(self.positionNoun) \(operation.call), process \(operation.process): \(self.action(operation)), \(end)"
+        let end =
+            operation.ret == .max
+            ? "no response" : "response in \(self.positionNoun) \(operation.ret)"
+        return
+            "\(self.positionNoun) \(operation.call), process \(operation.process): \(self.action(operation)), \(end)"
     }
 
     private func action(_ operation: ValueOperation) -> String {

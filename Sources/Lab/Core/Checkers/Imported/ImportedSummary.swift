@@ -52,7 +52,8 @@ package struct ImportedSummary: Sendable {
         self.registerWords = check.importedWords
         guard let (key, result) = check.failure, let words = check.importedWords else { return }
         if case .undecided(let states) = result {
-            let detail = "It stopped at key \(check.values.symbols.text(of: key)) after \(states) states."
+            let detail =
+                "It stopped at key \(check.values.symbols.text(of: key)) after \(states) states."
             self.remarks = [detail]
             self.fields = [("detail", .string(detail))]
         } else if check.verdict.isInvalid {

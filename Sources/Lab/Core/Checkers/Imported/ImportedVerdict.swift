@@ -24,7 +24,9 @@ package struct ImportedVerdict {
         var lines: [String] = []
         for violation in self.outcome.violations {
             lines.append("invalid (\(violation.name)): \(violation.sentence)")
-            lines += self.summary.registerWords?.evidence(of: violation) ?? wording.evidence(of: violation)
+            lines +=
+                self.summary.registerWords?.evidence(of: violation)
+                ?? wording.evidence(of: violation)
             lines.append("")
         }
         lines += self.outcome.undecided.map { "unknown: \($0.sentence)" }

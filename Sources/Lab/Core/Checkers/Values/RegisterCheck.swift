@@ -20,7 +20,9 @@ package struct RegisterCheck: Sendable {
         // The canary's key comes last, because the workload's operations make the clearer witness.
         let groups = [all.filter { !isCanary($0) }, all.filter(isCanary)]
         let failures = groups.compactMap(search.failure)
-        guard let first = failures.first(where: \.result.isViolation) ?? failures.first else { return }
+        guard let first = failures.first(where: \.result.isViolation) ?? failures.first else {
+            return
+        }
         let key = first.search.key
         self.failure = (key, first.result)
         if let doubt = self.doubt(about: key, first.result) {
@@ -72,7 +74,8 @@ package struct RegisterCheck: Sendable {
         return switch failure.result {
         case .linearizable, .undecided: nil
         case .contradiction(let contradiction): words.violation(contradiction)
-        case .blocked(let blocked): failure.search.witness(around: blocked).map(words.violation(among:))
+        case .blocked(let blocked):
+            failure.search.witness(around: blocked).map(words.violation(among:))
         }
     }
 }

@@ -66,7 +66,9 @@ package enum ErrorKind: Hashable, Sendable {
         if let error = StoreError.allCases.first(where: { text.contains($0.rawValue) }) {
             return .store(error)
         }
-        if let ending = self.endings.first(where: { text.hasSuffix($0.key) }) { return ending.value }
+        if let ending = self.endings.first(where: { text.hasSuffix($0.key) }) {
+            return ending.value
+        }
         return self.parts.first { text.contains($0.key) }?.value ?? .other
     }
 }

@@ -1,4 +1,4 @@
-/// Reads the key-value histories that Porcupine's tests use, one event a line in EDN:
+/// Reads the key-value histories that Porcupine's tests use, one event a line in EDN.
 ///
 ///     {:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
 ///

@@ -6,7 +6,8 @@ extension Verb {
     }
 
     package static let readList = Verb(read: "readList", result: .values, isTransactional: true) {
-        elements, text in
+        elements,
+        text in
         ValueStep.words(forList: elements, text)
     }
 }

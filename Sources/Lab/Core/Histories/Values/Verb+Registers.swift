@@ -2,7 +2,8 @@ extension Verb {
     package static let ofRegisters: [Verb] = [.read, .write, .cas, .appendText]
 
     package static let read = Verb(read: "read", result: .value, encoding: .etcdRequest) {
-        values, text in
+        values,
+        text in
         values.first.map(text) ?? "no such key"
     }
 
@@ -11,7 +12,8 @@ extension Verb {
     }
 
     package static let cas = Verb(write: "cas", result: .matched, encoding: .etcdRequest) {
-        step, text in
+        step,
+        text in
         let key = text(step.key)
         let expected = step.expected.map(text) ?? "nothing"
         return "if value(\(key)) = \(expected): write \(key) = \(step.valueText(text))"

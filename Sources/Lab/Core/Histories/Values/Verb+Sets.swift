@@ -6,7 +6,8 @@ extension Verb {
     }
 
     package static let list = Verb(read: "list", result: .values, encoding: .etcdRequest) {
-        elements, _ in
+        elements,
+        _ in
         elements.count == 1 ? "1 element" : "\(elements.count) elements"
     }
 }

@@ -309,7 +309,9 @@ package final class Observer: Sendable {
             if state.roles != nil { leader.isFromRoles = true }
             leader.systemTerm = state.roles?.systemTerm
             let old = state.leader
-            guard (leader.member, leader.term) != (old.member, old.term) || leader.systemTerm != old.systemTerm
+            guard
+                (leader.member, leader.term) != (old.member, old.term)
+                    || leader.systemTerm != old.systemTerm
             else { return }
             if let earliest = state.roles?.changedAfter { leader.lag = leader.time - earliest }
             if !leader.member.isEmpty { leader.mayBeStale = state.roles?.mayBeStale }

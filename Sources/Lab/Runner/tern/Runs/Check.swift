@@ -182,7 +182,8 @@ struct CheckCommand: AsyncParsableCommand {
             )
         }
         if let source = history.imported, !source.hasRealTime {
-            let limit = "\(self.file) has no invocations, so strict serializability cannot be checked."
+            let limit =
+                "\(self.file) has no invocations, so strict serializability cannot be checked."
             guard self.isolation != .strict else {
                 throw UnusableFile("\(limit) Use --isolation serializable.")
             }

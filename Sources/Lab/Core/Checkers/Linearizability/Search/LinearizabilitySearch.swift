@@ -50,7 +50,9 @@ public struct LinearizabilitySearch: Sendable {
         guard let (search, result) = self.failure(among: self.searches(of: history)) else {
             return .linearizable
         }
-        if case .undecided(let states) = result { return .undecided(key: search.key, states: states) }
+        if case .undecided(let states) = result {
+            return .undecided(key: search.key, states: states)
+        }
         return .notLinearizable(SearchWitness(key: search.key, blocked: result.evidence[0].source))
     }
 

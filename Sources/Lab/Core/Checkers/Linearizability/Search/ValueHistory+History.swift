@@ -10,7 +10,12 @@ extension ValueHistory {
             guard let step = history.valueSteps(of: operation).first else { continue }
             let action: ValueAction
             if step.verb.isWrite, let value = step.value ?? empty {
-                action = Self.write(value, step.verb, expected: step.expected ?? empty, of: operation)
+                action = Self.write(
+                    value,
+                    step.verb,
+                    expected: step.expected ?? empty,
+                    of: operation
+                )
             } else if operation.outcome == .ok {
                 action = .read(history.values(of: operation).first ?? empty)
             } else {
@@ -31,7 +36,9 @@ extension ValueHistory {
 
     /// If any operation writes nil, an ordinary value that stands for it.
     private mutating func symbolForNil(in history: History) -> Symbol? {
-        let steps = history.operations.lazy.filter { $0.outcome != .fail }.flatMap(history.valueSteps)
+        let steps = history.operations.lazy.filter { $0.outcome != .fail }.flatMap(
+            history.valueSteps
+        )
         guard steps.contains(where: { $0.verb.isWrite && $0.value == nil }) else { return nil }
         // The history may also have the string "nil".
         var name = "nil"

@@ -81,7 +81,8 @@ struct EarlyEtcdLog {
                 throw .content(line: line, problem: JepsenKeys.mixedForms)
             }
             return ValueStep(.read, key: self.register)
-        case .write: return ValueStep(.write, key: self.register, value: self.symbol(value, value.indices))
+        case .write:
+            return ValueStep(.write, key: self.register, value: self.symbol(value, value.indices))
         case .cas:
             let pair = value.drop { $0 == UInt8(ascii: "[") }.prefix { $0 != UInt8(ascii: "]") }
                 .split(separator: UInt8(ascii: " "))

@@ -24,7 +24,9 @@ struct JepsenRegisters: JepsenModel {
         if call.function == .read {
             let result = try self.keys.result(record, of: call, key: step.key, &self.symbols)
             answer = ValueAnswer(read: try self.symbols.optional(result, in: record))
-        } else if record.tree.kind(record.value) != .null, (try? self.step(of: call, record)) != step {
+        } else if record.tree.kind(record.value) != .null,
+            (try? self.step(of: call, record)) != step
+        {
             throw call.differs(from: record)
         }
         self.history.complete(call.id, with: answer, at: index)
