@@ -172,7 +172,7 @@ import Testing
             build 3.4.23
             hosts 'copyBinary: true' 'store: {kind: etcd, binary: ./store}' >lab.yaml
             exits 0 units install lab.yaml
-            processes=$(on_hosts 'pgrep -x etcd')
+            processes=$(on_hosts 'pgrep -x etcd' | sort)
             build 3.6.1
             exits 64 units install lab.yaml
             shows 'one minor version at a time'
@@ -183,7 +183,7 @@ import Testing
             exits 0 units install lab.yaml
             shows 'n2 gets version 3.4.24'
             has_copy 3.4.24
-            [ "$(on_hosts 'pgrep -x etcd')" = "$processes" ]
+            [ "$(on_hosts 'pgrep -x etcd' | sort)" = "$processes" ]
             build 3.3.9
             exits 64 units install lab.yaml
             exits 0 stop n2
