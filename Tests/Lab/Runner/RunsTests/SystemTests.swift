@@ -37,17 +37,17 @@ import Testing
     }
 
     @Test(arguments: [
-        ("db2", 0, "db2 had written no file"), ("db1 db2", 2, "no intercepted writes"),
+        ("@all", 0, "db2 had written no file"), ("db2", 2, "no intercepted writes"),
     ])
-    func `a power loss needs one member that writes files`(
-        _ diskless: String,
+    func `a power loss needs one target that writes files`(
+        _ target: String,
         _ status: Int,
         _ words: String
     ) async throws {
         let result = try await self.run(
-            "duration: 2s\nsequential: true\nschedule: [{at: 1s, fault: power-loss @all, for: 200ms}]",
+            "duration: 2s\nsequential: true\nschedule: [{at: 1s, fault: power-loss \(target), for: 200ms}]",
             replacing: "sqlite3.connect(",
-            with: "sqlite3.connect(':memory:' if os.environ['TERN_MEMBER'] in '\(diskless)' else "
+            with: "sqlite3.connect(':memory:' if os.environ['TERN_MEMBER'] == 'db2' else "
         )
         let text = result.output.replacing(/\s+/, with: " ")
         #expect(result.status == status && text.contains(words), "\(text)\(result.errors)")
