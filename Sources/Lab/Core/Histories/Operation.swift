@@ -253,9 +253,9 @@ struct Extent: Sendable {
 }
 
 extension Operation {
-    /// Whether its answer's revision says what the store had come to.
+    /// Whether the revision in its response is the store's at the time of the operation.
     ///
-    /// Of an answer about a lease or a role nobody says when its header was taken.
+    /// etcd does not specify when it fills in the header of a lease or auth response.
     package var isEvidence: Bool {
         self.outcome == .ok && (self.kind == .transaction || self.kind == .compaction)
     }
