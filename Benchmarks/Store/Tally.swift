@@ -19,10 +19,12 @@ struct Tally: Sendable {
         self.latencies.reserveCapacity(1 << 20)
         self.ticks = -processorTicks(of: processes)
         self.began = .now()
+        FileHandle.standardOutput.write(Data("begin\n".utf8))
     }
 
     mutating func end(_ processes: [Int32]) {
         self.ended = .now()
+        FileHandle.standardOutput.write(Data("end\n".utf8))
         self.ticks += processorTicks(of: processes)
         self.isCounting = false
         self.isOver = true

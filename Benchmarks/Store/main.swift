@@ -2,15 +2,13 @@ import Foundation
 
 // The load behind scripts/bench-store, which starts the clusters and prints the table.
 //
-//     tern-bench-store load KIND ENDPOINTS CLIENTS SECONDS KEYS PIDS   a `LoadKind`
-//     tern-bench-store fill ENDPOINTS FIRST COUNT BYTES BATCH [STEP]   writes keys, BATCH a transaction
-//     tern-bench-store await ENDPOINT                                  until a linearizable read succeeds
+//     tern-bench-store load KIND ENDPOINTS CLIENTS SECONDS KEYS PIDS [BYTES]   a `LoadKind`
+//     tern-bench-store fill ENDPOINTS FIRST COUNT BYTES BATCH [STEP]           writes keys, BATCH a transaction
+//     tern-bench-store await ENDPOINT                                          until a linearizable read succeeds
 //
 // ENDPOINTS is a list of host:port; PIDS a list of the servers' processes, whose processor time is
 // added up. What is measured is printed as JSON. `--tls CA,CERTIFICATE,KEY` may stand before each.
-
-/// The size of a value, as in the tables of etcd's own documentation.
-let valueBytes = 256
+// Before its JSON, `load` prints the lines `begin` and `end` when it starts and stops counting.
 
 /// The name of a key by its number; all are of one length.
 func keyName(_ number: Int) -> [UInt8] {
@@ -29,14 +27,18 @@ let words = Array(CommandLine.arguments.dropFirst())
 let isSecure = words.count > 1 && words[0] == "--tls"
 let arguments = Array(words.dropFirst(isSecure ? 2 : 0))
 
+/// The size of a load's small values; by default as in the tables of etcd's own documentation.
+let valueBytes = arguments.count == 8 ? Int(arguments[7]) ?? -1 : 256
+
 do {
     let dialler = try Dialler(tls: isSecure ? list(words[1]) : [])
     switch (arguments.first, arguments.count) {
-    case ("load", 7):
+    case ("load", 7...8):
         guard let kind = LoadKind(rawValue: arguments[1]),
             let clients = Int(arguments[3]), let seconds = Double(arguments[4]),
             let keys = Int(arguments[5])
         else { fail("load takes a kind, endpoints, clients, seconds, keys and pids", status: 64) }
+        guard valueBytes >= 0 else { fail("the value size must be a number of bytes", status: 64) }
         let connections = try await Connections.open(list(arguments[2]), clients: clients, dialler)
         let workload = try await kind.workload(connections, clients: clients, keys: keys)
         // The clients of `events` are the watchers of one writer.

@@ -4,6 +4,7 @@ Every process started here dies with the tool, also when the tool is killed, and
 process id. Ports are free ones; directories belong to the caller.
 """
 import ctypes
+import json
 import os
 import pathlib
 import shutil
@@ -24,6 +25,10 @@ LIBC = ctypes.CDLL(None)
 
 class AcceptanceError(Exception):
     """What the tool could not do, in a sentence; the store is not to blame."""
+
+
+class CheckFailed(Exception):
+    """What the store did wrong, in a sentence."""
 
 
 def find(name):
@@ -86,7 +91,7 @@ class Certificates:
     With two authorities, a store that shows or trusts at one port what is meant for the other is noticed.
     """
 
-    def __init__(self, directory):
+    def __init__(self, directory, server_rsa_bits=None):
         self.directory = pathlib.Path(directory)
         self.directory.mkdir(parents=True, exist_ok=True)
         self.issued = {}
@@ -95,17 +100,18 @@ class Certificates:
         self.peer_authority = self.make("peer-ca", "/CN=peer-ca", authority)
         # A server's is a client's too: etcd's gateway dials its own port with it.
         member = ["extendedKeyUsage=serverAuth,clientAuth", "subjectAltName=IP:127.0.0.1"]
-        self.server = self.make("server", "/CN=server", member, self.authority)
+        self.server = self.make("server", "/CN=server", member, self.authority, server_rsa_bits)
         self.peer = self.make("peer", "/CN=peer", member, self.peer_authority)
         # Without a common name: once users are on, etcd's gateway refuses a certificate that has one.
         self.context = self.client_context(None)
 
-    def make(self, name, subject, extensions, issuer=None):
+    def make(self, name, subject, extensions, issuer=None, rsa_bits=None):
         """The paths of a new certificate and of its key."""
         certificate, key = (str(self.directory / f"{name}.{ending}") for ending in ("crt", "key"))
+        algorithm = [f"rsa:{rsa_bits}"] if rsa_bits else ["ec", "-pkeyopt", "ec_paramgen_curve:P-256"]
         command = [
             find("openssl"), "req", "-config", os.devnull, "-x509", "-days", "30", "-subj", subject, "-noenc",
-            "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", certificate, "-keyout", key,
+            "-newkey", *algorithm, "-out", certificate, "-keyout", key,
             *(["-CA", issuer[0], "-CAkey", issuer[1]] if issuer else []),
             *(f"-addext={extension}" for extension in extensions),
         ]
@@ -156,6 +162,7 @@ class Member:
         self.name = name
         self.tls = tls
         self.directory = pathlib.Path(directory)
+        self.address = ("127.0.0.1", client_port)
         self.endpoint = f"127.0.0.1:{client_port}"
         self.client = url(client_port, tls)
         self.peer = url(peer_port, tls)
@@ -204,6 +211,13 @@ class Member:
                 return b"true" in answer.read()
         except (OSError, urllib.error.URLError):
             return False
+
+    def call(self, path, **request):
+        """The response to a request through the JSON gateway."""
+        context = self.tls.context if self.tls else None
+        body = json.dumps(request).encode()
+        with urllib.request.urlopen(f"{self.client}/v3/{path}", body, timeout=300, context=context) as response:
+            return json.load(response)
 
     def tail(self, lines=8):
         return "\n".join(self.log.read_text(errors="replace").splitlines()[-lines:])
@@ -272,6 +286,16 @@ class Cluster:
         """Until every running member answers a linearizable read."""
         for member in self.members:
             eventually(f"{member.name} answers a linearizable read", member.healthy, seconds)
+
+    def leader(self):
+        """Waits for a member that says that it leads."""
+        def leads(member):
+            status = member.call("maintenance/status")
+            return status.get("leader") == status["header"]["member_id"]
+        return eventually("a member leads", lambda: next(filter(leads, self.members), None))
+
+    def term(self):
+        return max(int(member.call("maintenance/status")["raftTerm"]) for member in self.members)
 
     def kill(self):
         for member in self.members:

@@ -1,15 +1,12 @@
 """The loads of `scripts/bench-store` that take much space or time: recovery, maintenance and key churn."""
 import argparse
 import concurrent.futures
-import json
 import os
 import shutil
 import statistics
 import sys
 import time
-import urllib.request
 from collections.abc import Callable
-from typing import Any
 
 from cluster import AcceptanceError, Cluster, Member, free_ports
 from figures import Figures
@@ -23,11 +20,6 @@ SNAPSHOT_COUNT = 10_000
 CATCH_UP_SECONDS_MAX = 900
 # Puts go on after the timed work, since a store may free a replaced file later.
 AFTERMATH_SECONDS = 15
-
-
-def call(member: Member, path: str, **request: object) -> Any:
-    with urllib.request.urlopen(f"{member.client}/v3/{path}", json.dumps(request).encode(), timeout=300) as response:
-        return json.load(response)
 
 
 def fill(cluster: Cluster, first: int, count: int, value_bytes: int, batch: int, step: int = 1) -> None:
@@ -70,7 +62,7 @@ def copy_seconds(member: Member) -> float:
 
 def serves(member: Member, revision: int) -> bool:
     try:
-        return int(call(member, "kv/range", key="AA==", serializable=True)["header"]["revision"]) >= revision
+        return int(member.call("kv/range", key="AA==", serializable=True)["header"]["revision"]) >= revision
     except OSError:
         return False
 
@@ -88,7 +80,7 @@ def time_beside_puts(figures: Figures, member: Member, name: str, work: Callable
         while not working.done() or time.monotonic() < working.result() + AFTERMATH_SECONDS:
             has_succeeded = True
             try:
-                call(member, "kv/put", key="AA==")
+                member.call("kv/put", key="AA==")
             except OSError as error:
                 print(f"a put failed during the {name}: {error}", file=sys.stderr)
                 has_succeeded = False
@@ -104,9 +96,9 @@ def catch_up(figures: Figures, cluster: Cluster) -> None:
     """Adds a learner, and times it until it serves the leader's revision."""
     leader = cluster.members[0]
     learner = Member("learner", leader.directory, *free_ports(2))
-    call(leader, "cluster/member/add", peerURLs=[learner.peer], isLearner=True)
+    leader.call("cluster/member/add", peerURLs=[learner.peer], isLearner=True)
     cluster.members.append(learner)
-    revision = int(call(leader, "kv/put", key="AA==")["header"]["revision"])
+    revision = int(leader.call("kv/put", key="AA==")["header"]["revision"])
     began = time.monotonic()
     cluster.start_member(learner, "existing", f"{cluster.initial},learner={learner.peer}")
 
@@ -156,15 +148,15 @@ def maintenance(figures: Figures, store: str, directory: str, options: argparse.
         fill(cluster, 0, options.keys, VALUE_BYTES, BATCH, step=2)
         # The load's own writes are not to be charged to the compaction.
         os.sync()
-        revision = call(member, "kv/put", key="AA==")["header"]["revision"]
+        revision = member.call("kv/put", key="AA==")["header"]["revision"]
         time_beside_puts(figures, member, "compaction",
-                         lambda: call(member, "kv/compaction", revision=revision, physical=True))
-        time_beside_puts(figures, member, "defragmentation", lambda: call(member, "maintenance/defragment"))
+                         lambda: member.call("kv/compaction", revision=revision, physical=True))
+        time_beside_puts(figures, member, "defragmentation", lambda: member.call("maintenance/defragment"))
         figures.add("backend after the defragmentation", backend_mebibytes(member), "less", "MiB")
 
 
 def backend_mebibytes(member: Member) -> float:
-    return int(call(member, "maintenance/status")["dbSize"]) / (1 << 20)
+    return int(member.call("maintenance/status")["dbSize"]) / (1 << 20)
 
 
 def churn(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:

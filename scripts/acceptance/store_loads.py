@@ -1,5 +1,6 @@
 """Runs `tern-bench-store`, the load generator, against a cluster."""
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -8,7 +9,8 @@ from typing import Any
 
 from cluster import ROOT, AcceptanceError, Certificates, Cluster, die_with_parent, refuse
 
-BENCH = ROOT / ".build/release/tern-bench-store"
+PREBUILT = os.environ.get("TERN_BENCH_STORE")
+BENCH = pathlib.Path(PREBUILT).absolute() if PREBUILT else ROOT / ".build/release/tern-bench-store"
 WORKING_SET = 10_000
 # The generator expects values of 2 KiB from this key on, and of 256 bytes before it.
 FIRST_LARGE_KEY = 900_000_000
@@ -18,6 +20,10 @@ KUBERNETES = {"lists": 4, "pages": 4, "renewals": 1000, "events": 1000, "transac
 
 def build() -> None:
     """The load generator; says nothing when it is fresh."""
+    if PREBUILT:
+        if not os.access(BENCH, os.X_OK):
+            refuse(f"TERN_BENCH_STORE names {BENCH}, which is not a program", 64)
+        return
     try:
         subprocess.run(["scripts/build", BENCH.name], cwd=ROOT, check=True, stdout=sys.stderr)
     except subprocess.CalledProcessError:
@@ -75,6 +81,6 @@ def fill_large(cluster: Cluster, keys: int = WORKING_SET) -> None:
 
 def run_load(cluster: Cluster, kind: str, endpoints: list[str], clients: int, seconds: float) -> dict[str, Any]:
     processes = ",".join(str(member.pid) for member in cluster.members)
-    result: dict[str, Any] = json.loads(
-        bench("load", kind, ",".join(endpoints), clients, seconds, WORKING_SET, processes, tls=cluster.tls))
+    output = bench("load", kind, ",".join(endpoints), clients, seconds, WORKING_SET, processes, tls=cluster.tls)
+    result: dict[str, Any] = json.loads(output.splitlines()[-1])
     return result
