@@ -146,7 +146,9 @@ def measure(figures: Figures, store: str, directory: str, options: argparse.Name
             if operations == 0:
                 raise AcceptanceError(f"{store} completed no {title}; raise --seconds")
             record(figures, title, operations, used)
-            print(f"{store}: {title}: {operations:,} operations", file=sys.stderr)
+            # Each client has an operation that is only partly inside the measured interval.
+            warning = "; too few to trust, raise --seconds" if operations < 10 * clients else ""
+            print(f"{store}: {title}: {operations:,} operations{warning}", file=sys.stderr)
 
 
 def busiest_indivisible(figures: Figures, title: str) -> tuple[float, str]:
