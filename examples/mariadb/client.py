@@ -27,6 +27,7 @@ class Client:
     def __init__(self, isolation: str) -> None:
         self.setup = f"set session transaction isolation level {isolation.replace('-', ' ')}"
         self.cursor: Any = None
+        self.view: Any = None
 
     def disconnect(self) -> None:
         if self.cursor is not None:
@@ -40,18 +41,33 @@ class Client:
         except pymysql.Error:
             self.disconnect()
 
+    def cluster_view(self) -> Any:
+        """The number that Galera raises with each change of its members; None if the server does not answer."""
+        try:
+            self.cursor.execute("show status like 'wsrep_cluster_conf_id'")
+            return self.cursor.fetchall()
+        except pymysql.Error:
+            return None
+
+    def is_conflict(self, code: int, is_committing: bool) -> bool:
+        if not is_committing:
+            return code in (DEADLOCK, RECORD_CHANGED)
+        # A member that loses the others during a commit cannot know whether they have committed.
+        return code == DEADLOCK and self.view is not None and self.view == self.cluster_view()
+
     def transact(self, steps: list[dict[str, str]]) -> dict[str, Any]:
         is_committing = False
         try:
             if self.cursor is None:
                 self.cursor = pymysql.connect(host=os.environ["TERN_ADDRESS"], user="root", database="tern",
                                               init_command=self.setup).cursor()
+                self.view = self.cluster_view()
             self.cursor.connection.begin()
             values = [perform(self.cursor, step) for step in steps]
             is_committing = True
             self.cursor.connection.commit()
         except pymysql.Error as error:
-            if error.args[0] == DEADLOCK or (error.args[0] == RECORD_CHANGED and not is_committing):
+            if self.is_conflict(error.args[0], is_committing):
                 self.roll_back()
                 return {"outcome": "fail", "conflict": True, "error": str(error)}
             self.disconnect()
