@@ -71,6 +71,9 @@ package final class MemberDisk: Sendable {
         deinit { close(self.descriptor) }
     }
 
+    /// Reading a thread's state costs too much to do it at each call.
+    private static let reviewMicroseconds: UInt32 = 50_000
+
     private let tern: String
     package let outsideSyncs: OutsideSyncs?
     private let state: Mutex<State>
@@ -114,7 +117,18 @@ package final class MemberDisk: Sendable {
                 self.receive(call, through: reader, listener)
             }
         }
+        if self.interception == .writes { self.reviewCalls(whileOpen: listener) }
         return child
+    }
+
+    /// An idle member makes no call that shows the end of its last write, which would explain any later change.
+    private func reviewCalls(whileOpen listener: Listener) {
+        DetachedThread.start { [weak listener] in
+            while listener != nil {
+                usleep(Self.reviewMicroseconds)
+                self.state.withLock { $0.changes.reviewCalls() }
+            }
+        }
     }
 
     private func receive(

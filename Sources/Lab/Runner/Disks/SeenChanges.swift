@@ -3,16 +3,12 @@ import Glibc
 
 /// Tells by a file's modification time and size whether it has changed without an intercepted call.
 struct SeenChanges {
-    /// Reading a thread's state costs too much to do it at each call.
-    private static let reviewInterval = Duration.milliseconds(100)
-
     /// The time up to which the changes to each file were seen, or are durable.
     private var times: [FileID: Duration] = [:]
     /// The file that each thread is changing, until the call is known to have returned.
     private var calls: [pid_t: FileID] = [:]
     /// The greatest size that the calls explain, because the time of a call's return is only bounded.
     private var sizes: [FileID: Int] = [:]
-    private var lastReview = ContinuousClock.now
 
     /// Takes the current content of these files as seen.
     init(_ listing: DirectoryListing = DirectoryListing(of: [])) { self.accept(listing) }
@@ -47,8 +43,6 @@ struct SeenChanges {
 
     /// Ends the calls of the threads that have exited or are idle, and so make no further call.
     mutating func reviewCalls() {
-        guard self.lastReview.duration(to: .now) > Self.reviewInterval else { return }
-        self.lastReview = .now
         for thread in Array(self.calls.keys) {
             if !tern_disk_may_be_writing(thread) { self.endCall(by: thread) }
         }

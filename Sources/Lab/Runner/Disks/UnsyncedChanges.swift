@@ -93,8 +93,10 @@ struct UnsyncedChanges {
     mutating func noteReturn(of thread: pid_t) {
         self.completeWrite(of: thread)
         self.seen.endCall(by: thread)
-        self.seen.reviewCalls()
     }
+
+    /// Notes the return of the calls whose threads have exited or are idle.
+    mutating func reviewCalls() { self.seen.reviewCalls() }
 
     /// Notes a call before the kernel performs it.
     mutating func note(_ call: DiskCall, by thread: pid_t) {

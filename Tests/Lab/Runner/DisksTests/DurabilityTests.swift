@@ -110,6 +110,26 @@ import Testing
         )
     }
 
+    @Test func `another program's overwrite of an idle member's last write is named`() async throws
+    {
+        let member = Task {
+            try await self.runMember(
+                Self.unsynced + """
+                    os.write(log, b'b')
+                    while not os.path.exists('done'): time.sleep(0.05)
+                    """
+            )
+        }
+        try await self.runOther(
+            """
+            while not os.path.exists('log') or os.stat('log').st_size < 2: time.sleep(0.01)
+            time.sleep(2); make('log', b'x'); make('done')
+            """
+        )
+        try await member.value
+        try self.expectAfterPowerLoss(["log": "xb", "done": ""], untested: ["log"])
+    }
+
     @Test func `another program's append between two writes of the member is named`() async throws {
         let member = Task {
             try await self.runMember(
