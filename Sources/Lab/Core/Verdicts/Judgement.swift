@@ -96,15 +96,7 @@ package final class Judgement: Sendable {
         }
         let leaders = LeaderReview(course: course)
         if let violation = leaders.violation { outcome.violations.append(violation) }
-        if history.isTruncated, expectations.agreement {
-            outcome.doubt(
-                .incompleteHistory,
-                "The last line of the history is truncated and was ignored."
-            )
-        }
-        if let difference = AgreementChecker.difference(in: course) {
-            outcome.violations.append(difference)
-        }
+        Self.checkAgreement(in: course, held: expectations, &outcome)
         outcome.weigh(history, least: expectations.operationsMin, results: results)
         // Each undecided check is a reason for doubt, unless nothing at all was answered.
         for result in results where result.status == .inconclusive && checks.sweep.ok > 0 {
@@ -154,6 +146,22 @@ package final class Judgement: Sendable {
         self.orderCheck = .linearizable
         self.scope = ExpectationResult.Scope()
         self.reviews = nil
+    }
+
+    private static func checkAgreement(
+        in course: RunCourse,
+        held expectations: Expectations,
+        _ outcome: inout CheckOutcome
+    ) {
+        if course.history.isTruncated, expectations.agreement {
+            outcome.doubt(
+                .incompleteHistory,
+                "The last line of the history is truncated and was ignored."
+            )
+        }
+        if let difference = AgreementChecker.difference(in: course) {
+            outcome.violations.append(difference)
+        }
     }
 
     /// The rest of the load could lower a share or a percentile, and unrecorded delays may explain any time.

@@ -132,7 +132,8 @@ import Verdicts
         #expect(try self.results(run, .writeOutage, 2_000) == [status])
     }
 
-    @Test func `aborts of the canary's writes are an outage`() {
+    @Test(arguments: [true, false])
+    func `steady aborts are an outage, of the canary or of any client`(isCanary: Bool) {
         var history = History()
         history.header = [.init("system", "toy")]
         let step = ValueStep(
@@ -143,7 +144,7 @@ import Verdicts
         for tick in Int64(0)..<80 {
             let time = tick * History.canaryInterval
             let id = history.invoke(
-                process: History.firstCanaryProcess,
+                process: isCanary ? History.firstCanaryProcess : 0,
                 member: history.member("db1"),
                 label: 0,
                 steps: [step],
