@@ -5,10 +5,12 @@ import Faults
 /// The help of `tern` itself: a short overview, and the longer lists by name.
 enum HelpTopics {
     private static let overview = """
-        Start etcd-compatible clusters, inject faults and check the results.
+        Break etcd and other replicated systems, and check what they promise.
 
         Example:
-          tern run demo
+          tern run demo                             Break three members.
+          tern run assess --cluster prod.yaml       Assess a cluster's settings.
+          tern init --system > system.yaml          Describe a system of your own.
 
         USAGE: tern <command> [<options>]
 

@@ -11,7 +11,7 @@ import Supervision
 struct Tern: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tern",
-        abstract: "Start etcd-compatible clusters, inject faults and check the results.",
+        abstract: "Break etcd and other replicated systems, and check what they promise.",
         example: "tern run demo",
         version: Release.number,
         groups: [

@@ -3,7 +3,9 @@ import Clusters
 import ClusterModel
 import Documents
 package import Experiments
+import Histories
 package import Reports
+import Verdicts
 
 package enum RunOutcomeText {
     /// The cost of each fault, the report's path, the command that repeats the run, and last the verdict.
@@ -31,7 +33,12 @@ package enum RunOutcomeText {
         if let summary = report.assessment.review?.summary {
             notes.append("Assessment: \(summary)")
         }
-        let paths = ["report  \(directory.report)", "rerun   \(report.details.rerunCommand)"]
+        var paths = ["report  \(directory.report)", "rerun   \(report.details.rerunCommand)"]
+        if report.judgement.status == .inconclusive {
+            let reason = report.judgement.undecided.first?.reason
+            let section = reason.map { "#\($0.rawValue.lowercased())" } ?? ""
+            paths.append("help    docs/lab/inconclusive.md\(section) in Tern's manual")
+        }
         return [tables, review, notes + paths, report.judgement.lines].map {
             $0.drop(while: \.isEmpty)
         }
