@@ -6,13 +6,11 @@ import Faults
 enum HelpTopics {
     private static let overview = """
         Break etcd and other replicated systems, and check what they promise.
-
+        USAGE: tern <command> [<options>]
         Example:
           tern run demo                             Break three members.
           tern run assess --cluster prod.yaml       Assess a cluster's settings.
           tern init --system > system.yaml          Describe a system of your own.
-
-        USAGE: tern <command> [<options>]
 
         COMMON COMMANDS:
           up        Start a cluster: tern up three
