@@ -24,10 +24,15 @@ public final class TLSContext: Sendable {
         return context
     }()
 
+    /// Runs a step of a handshake on a thread that is no event loop.
+    package typealias HandshakeRunner = @Sendable (_ step: @escaping @Sendable () -> Void) -> Void
+
     /// What it was made of.
     public let settings: TLSSettings
 
     let library: LibraryContext
+    /// Nil if handshakes run on the loop of their connection.
+    let handshakeRunner: HandshakeRunner?
     private let identity: Watched<Identity>?
     private let diallingIdentity: Watched<Identity>?
     private let authorities: Watched<Authorities>?
@@ -43,12 +48,13 @@ public final class TLSContext: Sendable {
     ///
     /// - Throws: Which file or setting cannot be used, and why.
     public convenience init(_ settings: TLSSettings) throws(TLSError) {
-        try self.init(settings) { _ in }
+        try self.init(settings, observer: { _ in })
     }
 
     package init(
         _ settings: TLSSettings,
-        observer: @escaping @Sendable (TLSEvent) -> Void
+        observer: @escaping @Sendable (TLSEvent) -> Void,
+        handshakeRunner: HandshakeRunner? = nil
     ) throws(TLSError) {
         let library = try LibraryContext(settings)
         func watch(_ pair: TLSSettings.Pair) throws(TLSError) -> Watched<Identity> {
@@ -57,6 +63,7 @@ public final class TLSContext: Sendable {
             }
         }
         (self.settings, self.library, self.observer) = (settings, library, observer)
+        self.handshakeRunner = handshakeRunner
         self.identity = try settings.pair.map(watch)
         self.diallingIdentity = try settings.diallingPair.map(watch)
         self.authorities = try settings.authorities.map { path throws(TLSError) in

@@ -27,6 +27,11 @@ package final class TLSHandler: ChannelDuplexHandler {
     private var opened: ((any Channel) throws -> Void)?
     private var state = State.shakingHands
     private var waiting: [(bytes: ByteBuffer, promise: EventLoopPromise<Void>?)] = []
+    /// The input that came while another thread has the session; nil while the loop has it.
+    private var inputDuringStep: ByteBuffer?
+    /// Whether the socket's input ended during such a step.
+    private var hasInputEnded = false
+    private var hasSent = false
     private var isReadWanted = false
     private var hasDelivered = false
     private var timer: Scheduled<Void>?
@@ -108,8 +113,43 @@ package final class TLSHandler: ChannelDuplexHandler {
     }
 
     private func shakeHands(_ context: ChannelHandlerContext) {
+        guard let run = self.tls.handshakeRunner else {
+            return self.continueHandshake(Result(catching: self.session.shakeHands), context)
+        }
+        self.inputDuringStep = ByteBuffer()
+        // A request or an alert may precede the end of the input. A client that leaves after its first
+        // message has sent neither, and its step is skipped.
+        self.allowHalfClosure(self.hasSent, context)
+        nonisolated(unsafe) let session = self.session
+        let (channel, loop) = (context.channel, context.eventLoop)
+        let done = NIOLoopBound({ self.endStep($0, context) }, eventLoop: loop)
+        run {
+            guard channel.isActive else { return }
+            let result = Result(catching: session.shakeHands)
+            loop.execute { done.value(result) }
+        }
+    }
+
+    private func endStep(_ result: Result<Bool, TLSError>, _ context: ChannelHandlerContext) {
+        guard self.state == .shakingHands, let input = self.inputDuringStep.take() else { return }
+        self.allowHalfClosure(false, context)
+        self.session.inbound.writeImmutableBuffer(input)
+        self.continueHandshake(result, context)
+        if self.state == .shakingHands, input.readableBytes > 0 { return self.shakeHands(context) }
+        self.channelReadComplete(context: context)
+        guard self.isReadWanted else { return }
+        self.isReadWanted = false
+        self.read(context: context)
+    }
+
+    private func allowHalfClosure(_ isAllowed: Bool, _ context: ChannelHandlerContext) {
+        try? context.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: isAllowed)
+    }
+
+    private func continueHandshake(_ step: Result<Bool, TLSError>, _ context: ChannelHandlerContext)
+    {
         do {
-            let isComplete = try self.session.shakeHands()
+            let isComplete = try step.get()
             self.sendOwn(context)
             if isComplete, self.state == .shakingHands { self.checkAddress(context) }
         } catch {
@@ -163,12 +203,17 @@ package final class TLSHandler: ChannelDuplexHandler {
     // Reading.
 
     package func read(context: ChannelHandlerContext) {
-        if self.state == .resolving { self.isReadWanted = true } else { context.read() }
+        let isWaiting = self.state == .resolving || self.inputDuringStep != nil
+        if isWaiting { self.isReadWanted = true } else { context.read() }
     }
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard self.state != .closed, !self.session.isEnded else { return }
         let bytes = Self.unwrapInboundIn(data)
+        guard self.inputDuringStep == nil else {
+            self.inputDuringStep?.writeImmutableBuffer(bytes)
+            return
+        }
         if self.session.inbound.readableBytes == 0 {
             self.session.inbound = bytes
         } else {
@@ -193,7 +238,24 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     package func channelReadComplete(context: ChannelHandlerContext) {
         context.fireChannelReadComplete()
-        if self.session.isEnded { self.close(context: context, mode: .all, promise: nil) }
+        guard self.inputDuringStep == nil, self.session.isEnded || self.hasInputEnded else {
+            return
+        }
+        if (try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)) == true {
+            context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
+        } else if self.state == .shakingHands {
+            // `channelInactive` reports it.
+            context.close(promise: nil)
+        } else {
+            self.close(context: context, mode: .all, promise: nil)
+        }
+    }
+
+    package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        guard self.inputDuringStep != nil, event as? ChannelEvent == .inputClosed else {
+            return context.fireUserInboundEventTriggered(event)
+        }
+        self.hasInputEnded = true
     }
 
     // Writing.
@@ -227,7 +289,8 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     /// Sends what TLS itself has to say.
     private func sendOwn(_ context: ChannelHandlerContext) {
-        guard self.session.outbound.readableBytes > 0 else { return }
+        guard self.inputDuringStep == nil, self.session.outbound.readableBytes > 0 else { return }
+        self.hasSent = true
         context.writeAndFlush(self.takeOutput(), promise: nil)
     }
 

@@ -7,15 +7,25 @@ import ReplicaCore
 
 /// Where every port's calls come in, are admitted and are answered.
 ///
-/// A call with one answer makes no task and crosses no thread: it is decoded, noted by the core, and
+/// A call with one answer makes no task: it is decoded, noted by the core, and
 /// answered in the turn in which the core has its answer.
 extension Member {
+    func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay) {
+        guard self.hasUncheckedToken(context) else {
+            return self.call(method, request, context, way, ofPeerFor: nil)
+        }
+        self.checkToken(context, requestBytes: request.readableBytes) { error in
+            if let error { return way.fail(self.status(error)) }
+            self.call(method, request, context, way, ofPeerFor: nil)
+        }
+    }
+
     func call(
         _ method: Method,
         _ request: ByteBuffer,
         _ context: CallContext,
         _ way: CallWay,
-        ofPeerFor behalf: Caller? = nil
+        ofPeerFor behalf: Caller?
     ) {
         guard case .unary(let serve) = method.serving else {
             preconditionFailure("\(method.shape.name) is a stream")
@@ -81,16 +91,26 @@ extension Member {
                 servesLearner: servesLearner
             )
             stream.handler = make(self, stream)
-            guard self.core.isBehind(self.caller(outlet.context)) else { return stream }
-            stream.hold()
-            self.ask(.readBarrier) { outcome in
-                guard case .failed(let error) = outcome else { return stream.release() }
-                stream.fail(self.status(error))
+            let context = outlet.context
+            if self.hasUncheckedToken(context) || self.core.isBehind(self.caller(context)) {
+                self.holdUntilCallerIsKnown(stream)
             }
         } catch {
             outlet.fail(error)
         }
         return stream
+    }
+
+    private func holdUntilCallerIsKnown(_ stream: CountedStream) {
+        stream.hold()
+        self.checkToken(stream.context) { error in
+            if let error { return stream.fail(self.status(error)) }
+            guard self.core.isBehind(self.caller(stream.context)) else { return stream.release() }
+            self.ask(.readBarrier) { outcome in
+                guard case .failed(let error) = outcome else { return stream.release() }
+                stream.fail(self.status(error))
+            }
+        }
     }
 
     /// Refuses what this member does not take as it stands, in etcd's order.

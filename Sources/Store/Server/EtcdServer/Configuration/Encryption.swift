@@ -113,7 +113,16 @@ struct Encryption: Sendable {
                 settings.verifiesServers = settings.authorities != nil
             }
             let side = self.side
-            return try TLSContext(settings) { logger.tell($0, of: side.rawValue) }
+            // Each side has its own threads, so that no peer waits behind the clients.
+            let threads = ThreadPool(
+                named: "handshake",
+                count: side == .peer ? 1 : Processors.spare
+            )
+            return try TLSContext(
+                settings,
+                observer: { logger.tell($0, of: side.rawValue) },
+                handshakeRunner: threads.run
+            )
         } catch {
             throw ProgramError("TLS for \(self.side)s: \(error)")
         }

@@ -15,8 +15,8 @@ import V2
 
 /// One running member: the shell around the core.
 ///
-/// Everything is confined to one event loop, which also serves the connections of clients and
-/// peers: an operation crosses no thread on its way, except to the disk. Inputs are fed to the core
+/// Everything is confined to one event loop, the consensus thread, which also serves the peers.
+/// Clients are served there too, or on `ClientThreads`. Inputs are fed to the core
 /// as they come; once a turn of the loop the core is flushed and its effects are carried out, so
 /// that whatever came in one turn shares a batch of the log, a round of the quorum, a write to each
 /// socket. Two threads work for it: the log's performs disk steps, the database's commits.
@@ -52,7 +52,7 @@ final class Member {
 
     let passwordWork: PasswordWork
     /// Nil where tokens are simple ones, which the core keeps.
-    var signedTokens: SignedTokens?
+    var tokenVerifier: TokenVerifier?
 
     /// The open watch streams by number; numbers are not used again.
     var watchStreams: [UInt64: WatchStream] = [:]
@@ -121,7 +121,7 @@ final class Member {
         self.tickNanoseconds = parts.tickNanoseconds
         self.passwordWork = PasswordWork(on: loop)
         if case .signed(let signing) = parts.configuration.logins.tokens {
-            self.signedTokens = try SignedTokens(signing)
+            self.tokenVerifier = TokenVerifier(try SignedTokens(signing), on: loop)
         }
         self.founding = parts.log.lastFounding.map {
             Founding(lastEntry: $0, origin: parts.log.origin)

@@ -52,17 +52,19 @@ extension V2Exchange {
         if let (name, password) = Self.basic(header) { return self.logIn(name, password, body) }
         var metadata = GRPCMetadata()
         if !header.isEmpty { metadata.append("authorization", header) }
-        let caller = self.member.caller(
-            CallContext(
-                path: self.request.path,
-                metadata: metadata,
-                deadline: nil,
-                peer: self.request.peer,
-                commonName: self.commonName
-            )
+        let context = CallContext(
+            path: self.request.path,
+            metadata: metadata,
+            deadline: nil,
+            peer: self.request.peer,
+            commonName: self.commonName
         )
-        guard self.member.core.isBehind(caller) else { return body(caller) }
-        self.ask(.readBarrier) { _ in body(caller) }
+        self.member.checkToken(context, requestBytes: self.body.count) { error in
+            if let error { return self.refuse(error) }
+            let caller = self.member.caller(context)
+            guard self.member.core.isBehind(caller) else { return body(caller) }
+            self.ask(.readBarrier) { _ in body(caller) }
+        }
     }
 
     private func logIn(_ name: String, _ password: String, _ body: @escaping (Caller) -> Void) {

@@ -11,23 +11,34 @@ import TLS
 extension Member {
     /// Asked anew for every message of a stream, since a signed token ends.
     func caller(_ context: CallContext) -> Caller {
-        let metadata = context.metadata
-        // etcd's client has the first name, the gateway and peers the second.
-        let said =
-            metadata.isEmpty ? nil : metadata.first("token") ?? metadata.first("authorization")
-        guard let said else {
+        guard let token = context.token else {
             // A CA file alone has certificates checked too, but as in etcd makes nobody a user.
             guard let name = context.commonName,
                 self.configuration.clientEncryption.settings.demandsCertificate
             else { return .nobody }
             return .certificate(commonName: name)
         }
-        let token = String(said.trimmingPrefix("Bearer "))
-        guard self.signedTokens != nil else { return .token(token) }
-        return .signed(
-            token,
-            self.signedTokens?.principal(of: token, at: MonotonicClock.wallSeconds())
-        )
+        guard let verifier = self.tokenVerifier else { return .token(token) }
+        return .signed(token, verifier.principal(of: token, at: MonotonicClock.wallSeconds()))
+    }
+
+    /// Whether `caller` would have to check a signature, so that `checkToken` must come first.
+    func hasUncheckedToken(_ context: CallContext) -> Bool {
+        guard let verifier = self.tokenVerifier, let token = context.token else { return false }
+        return !verifier.hasChecked(token)
+    }
+
+    /// Has a call's token checked, if it needs that; `done` gets an error only if too many calls wait.
+    func checkToken(
+        _ context: CallContext,
+        requestBytes: Int = 0,
+        done: @escaping (EtcdError?) -> Void
+    ) {
+        guard let verifier = self.tokenVerifier, let token = context.token,
+            !verifier.hasChecked(token)
+        else { return done(nil) }
+        let isQueued = verifier.check(token, requestBytes: requestBytes) { done(nil) }
+        if !isQueued { done(.tooManyRequests) }
     }
 
     // Logins.
@@ -76,18 +87,13 @@ extension Member {
         case .none: self.refuse(call, self.status(.authFailed))
         case .signed:
             let principal = Principal(name: name, revision: self.core.accounts.revision)
-            guard
-                let token = self.signedTokens?.token(
-                    for: principal,
-                    at: MonotonicClock.wallSeconds()
-                )
-            else {
-                return self.refuse(
-                    call,
-                    .unknown("auth: token signing attempted with verify-only key")
-                )
+            let (tokens, now) = (self.tokenVerifier?.tokens, MonotonicClock.wallSeconds())
+            self.passwordWork.runAtOnce {
+                tokens?.token(for: principal, at: now)
+            } done: { token in
+                if let token { return answer(token) }
+                self.refuse(call, .unknown("auth: token signing attempted with verify-only key"))
             }
-            answer(token)
         case .simple:
             self.ask(.login(InternalAuthenticateRequest(name: name, simpleToken: Self.secret()))) {
                 do throws(GRPCError) {
@@ -178,5 +184,14 @@ extension Member {
             Base64.append(hash.span, to: &text)
             body(String(decoding: text, as: UTF8.self))
         }
+    }
+}
+
+extension CallContext {
+    fileprivate var token: String? {
+        guard !self.metadata.isEmpty else { return nil }
+        // etcd's client has the first name, the gateway and peers the second.
+        let text = self.metadata.first("token") ?? self.metadata.first("authorization")
+        return text.map { String($0.trimmingPrefix("Bearer ")) }
     }
 }

@@ -1,13 +1,14 @@
 import GRPCTransport
 import NIOCore
 
-/// bcrypt, which takes too long for the loop, on threads that are made when they are needed.
+/// bcrypt and the signing of tokens, which take too long for the consensus thread.
 final class PasswordWork {
+    private typealias Job = (isWanted: () -> Bool, start: () -> Void, drop: () -> Void)
+
     private let loop: any EventLoop
-    private var idle: [WorkThread] = []
-    /// One core is left to the loop.
-    private var unmade = max(1, System.coreCount - 1)
-    private var waiting = CircularBuffer<(isWanted: () -> Bool, start: (WorkThread?) -> Void)>()
+    private let threads = ThreadPool(named: "login", count: Processors.spare)
+    private var idleThreads = Processors.spare
+    private var waiting = CircularBuffer<Job>()
 
     /// Anybody may ask for a login.
     private static let waitingMax = 1_000
@@ -31,31 +32,26 @@ final class PasswordWork {
         done: @escaping (Result?) -> Void
     ) {
         guard self.waiting.count < Self.waitingMax else { return done(nil) }
-        let loop = self.loop
-        let bound = NIOLoopBound((self, done), eventLoop: loop)
-        let start: (WorkThread?) -> Void = { thread in
-            guard let thread else { return done(nil) }
-            thread.run {
-                let result = work()
-                loop.execute {
-                    let (pool, done) = bound.value
-                    pool.idle.append(thread)
-                    pool.startNext()
-                    done(result)
-                }
-            }
-        }
-        self.waiting.append((isWanted, start))
+        self.waiting.append((isWanted, { self.runAtOnce(work, done: done) }, { done(nil) }))
         self.startNext()
     }
 
-    private func startNext() {
-        if self.idle.isEmpty, self.unmade > 0 {
-            self.unmade -= 1
-            self.idle.append(WorkThread())
+    /// Skips the queue, for the next step of a job that has had its turn.
+    func runAtOnce<Result: Sendable>(
+        _ work: @escaping @Sendable () -> Result,
+        done: @escaping (Result) -> Void
+    ) {
+        self.idleThreads -= 1
+        self.threads.run(work, thenOn: self.loop) { result in
+            self.idleThreads += 1
+            done(result)
+            self.startNext()
         }
-        while !self.idle.isEmpty, let (isWanted, start) = self.waiting.popFirst() {
-            start(isWanted() ? self.idle.removeLast() : nil)
+    }
+
+    private func startNext() {
+        while self.idleThreads > 0, let job = self.waiting.popFirst() {
+            if job.isWanted() { job.start() } else { job.drop() }
         }
     }
 }

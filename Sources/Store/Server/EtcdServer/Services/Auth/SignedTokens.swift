@@ -2,15 +2,11 @@ import Access
 import Basics
 
 /// JSON Web Tokens with etcd's claims: `username`, `revision` and `exp`.
-struct SignedTokens {
-    private typealias Claims = (principal: Principal, end: Double)
+struct SignedTokens: Sendable {
+    typealias Claims = (principal: Principal, end: Double)
 
     private let key: SigningKey
     private let lifeSeconds: Double
-    /// Those whose signature was right, so that it is checked once and not with every call.
-    private var known: [String: Claims] = [:]
-
-    private static let knownMax = 10_000
 
     init(_ signing: LoginConfiguration.Signing) throws(ProgramError) {
         self.key = try SigningKey(signing)
@@ -36,17 +32,8 @@ struct SignedTokens {
         return self.key.sign(Array(text.utf8)).map { "\(text).\(Self.encode($0))" }
     }
 
-    mutating func principal(of token: String, at now: Double) -> Principal? {
-        if self.known[token] == nil, let claims = self.read(token) {
-            if self.known.count >= Self.knownMax { self.known = [:] }
-            self.known[token] = claims
-        }
-        guard let claims = self.known[token], now < claims.end else { return nil }
-        return claims.principal
-    }
-
     /// The signature is checked by the configured method, whichever the token names, and before anything is read.
-    private func read(_ token: String) -> Claims? {
+    func read(_ token: String) -> Claims? {
         let parts = token.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3, let signature = Base64.decode(Array(parts[2]), .lenient),
             self.key.verify(signature, of: Array(token.utf8.dropLast(parts[2].count + 1))),

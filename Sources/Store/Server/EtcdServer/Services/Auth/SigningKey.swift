@@ -5,7 +5,7 @@ import StoreBasics
 import TLS
 
 /// Makes and checks the signatures of JSON Web Tokens (RFC 7518 §3, RFC 8037).
-final class SigningKey {
+final class SigningKey: Sendable {
     private enum Family: String, CaseIterable {
         case hmac = "HS"
         case rsa = "RS"
@@ -19,7 +19,8 @@ final class SigningKey {
     private let family: Family
     /// Of the digest; 0 for EdDSA, which has its own.
     private let bits: Int
-    private let key: OpaquePointer
+    /// OpenSSL lets threads share a key that none of them changes.
+    private nonisolated(unsafe) let key: OpaquePointer
 
     init(_ signing: LoginConfiguration.Signing) throws(ProgramError) {
         let method = signing.method
