@@ -5,8 +5,8 @@ package import NIOCore
 ///
 /// Without eviction further connections are closed at once, so that their clients try another endpoint.
 /// With eviction they wait in the kernel's backlog until one is idle, and each socket may exceed the limit
-/// by the few connections that SwiftNIO accepts at once. Confined to the event loop of the sockets and of
-/// their connections.
+/// by the few connections that SwiftNIO accepts at once. Confined to the event loop of the sockets, which
+/// with eviction must also be that of their connections.
 package final class ConnectionLimit {
     package typealias Shared = NIOLoopBoundBox<ConnectionLimit>
 
@@ -46,12 +46,12 @@ package final class ConnectionLimit {
     }
 
     /// Counts a new connection; returns false if it is to be refused.
-    private func admit(_ connection: any Channel) -> Bool {
+    private func admit(_ connection: any Channel, on loop: any EventLoop) -> Bool {
         guard self.open.count < self.count || self.isIdle != nil else { return false }
         self.lastNumber += 1
         let number = self.lastNumber
         self.open[number] = connection
-        connection.closeFuture.assumeIsolated().whenComplete { _ in
+        connection.closeFuture.hop(to: loop).assumeIsolated().whenComplete { _ in
             self.open[number] = nil
             self.resume()
         }
@@ -92,7 +92,9 @@ package final class ConnectionLimit {
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             let connection = Self.unwrapInboundIn(data)
-            guard self.limit.admit(connection) else { return connection.close(promise: nil) }
+            guard self.limit.admit(connection, on: context.eventLoop) else {
+                return connection.close(promise: nil)
+            }
             context.fireChannelRead(data)
         }
 

@@ -1,3 +1,4 @@
+import CNIOLinux
 import CResolver
 import Glibc
 import NIOCore

@@ -1,5 +1,6 @@
 public import Basics
 public import EtcdAPI
+public import MVCC
 public import Raft
 public import Storage
 public import V2
@@ -132,6 +133,11 @@ public struct Effects: Sendable {
     /// `commitDone`.
     public var commit: UInt64?
     public var replies: [Reply] = []
+    /// The rows that the `message` or `part` with this token lacks; a flush has at most one for a token.
+    ///
+    /// Take them out, because they keep the backend from reusing pages.
+    public var deferredRows: [UInt64: DeferredRows] = [:]
+    var deferredBytes = 0
     /// The size of the rest of a chunked response, reported once when it becomes known.
     ///
     /// The server then knows the total length, so it can stream the chunks and apply backpressure
@@ -174,6 +180,8 @@ public struct Effects: Sendable {
         self.housekeeping = nil
         self.commit = nil
         self.replies.removeAll(keepingCapacity: true)
+        if !self.deferredRows.isEmpty { self.deferredRows = [:] }
+        self.deferredBytes = 0
         self.remainder = nil
         self.writer.removeAll()
         self.snapshotsToSend.removeAll()

@@ -9,10 +9,10 @@ public import MVCC
 ///
 /// A read sees the newest of these that knows the row. It does not matter whether the file already
 /// has a sealed batch: the batch says the same. A batch is dropped by `committed`, on the owner's
-/// thread, when the file has it. No transaction outlives a call, so nothing is held back in the
-/// file for longer than that and nobody has to say where a loop turn ends.
+/// thread, when the file has it. Its own transaction ends with each call, so it holds back no page
+/// between calls.
 ///
-/// Everything here belongs to one thread, the owner's; only a `SealedBatch` leaves it.
+/// Everything here belongs to one thread, the owner's; only a `SealedBatch` and a `RevisionView` leave it.
 public final class LMDBBackend: Backend {
     /// Nil over a build, which commits nothing.
     private let database: LMDBDatabase?
@@ -165,7 +165,17 @@ public final class LMDBBackend: Backend {
         return overlay
     }
 
-    public func stop(missing revision: Int64) -> Never {
+    public func committedRevisions() -> (any CommittedRevisions)? {
+        let environment = self.committedRows.environment
+        guard environment.format.hasBlocks(in: .key) else { return nil }
+        let uncommitted =
+            self.sealed.lazy.compactMap(\.rows.firstRevision).first ?? self.open.firstRevision
+        return RevisionView(environment, end: uncommitted ?? .max)
+    }
+
+    public func stop(missing revision: Int64) -> Never { Self.stop(missing: revision) }
+
+    static func stop(missing revision: Int64) -> Never {
         stopMember("the file is damaged (revision \(revision) is missing)")
     }
 

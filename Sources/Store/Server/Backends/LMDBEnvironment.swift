@@ -31,6 +31,10 @@ final class LMDBEnvironment: @unchecked Sendable {
     var scatteredPages = 0
     /// The snapshots that are being read.
     let views = Mutex<[SnapshotView]>([])
+    /// The number of open `RevisionView`s.
+    let revisionViews = Atomic(0)
+    /// Whether a reader kept the map from growing at the last attempt.
+    let waitsToGrow = Atomic(false)
     /// The file opened once more, for its lock.
     let file: Int32
     /// Room for about 500 readers' slots of a cache line each; LMDB takes the file as it finds it.
@@ -222,6 +226,7 @@ final class LMDBEnvironment: @unchecked Sendable {
             self.pages.forget()
             return mdb_env_set_mapsize(self.handle, bytes)
         }
+        self.waitsToGrow.store(code == nil, ordering: .relaxed)
         guard let code else { return false }
         guard code == 0 else {
             throw LMDBError(.failed, "mapping \(bytes) bytes", String(cString: mdb_strerror(code)))

@@ -32,6 +32,22 @@ struct RowFinder: ~Copyable {
         return true
     }
 
+    /// Copies a verified row from a block; false unless there is one of the buffer's length.
+    mutating func copyRevision(_ key: Span<UInt8>, into row: UnsafeMutableRawBufferPointer) -> Bool
+    {
+        guard let record = self.lastBlock?.record(of: key) ?? self.revisionRecord(of: key) else {
+            return false
+        }
+        let pointer = ValuePointer(record)
+        guard row.count == pointer?.rowBytes ?? record.count else { return false }
+        if let pointer {
+            self.log.copyRow(at: pointer, into: row)
+        } else {
+            row.copyMemory(from: UnsafeRawBufferPointer(record))
+        }
+        return true
+    }
+
     private func record(of name: Span<UInt8>) -> UnsafeBufferPointer<UInt8>? {
         RowKey.with(self.bucket, name) { sought in
             var (key, record) = (sought, MDB_val())

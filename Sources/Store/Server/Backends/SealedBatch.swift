@@ -5,9 +5,14 @@ struct Batch: Sendable {
     /// How many rows were written or deleted, each time counted.
     var changes = 0
     var bytes = 0
+    /// The revision of its first new row in the bucket `key`.
+    var firstRevision: Int64?
 
     mutating func put(_ bucket: Bucket, _ key: Span<UInt8>, _ value: Span<UInt8>) {
         self.buckets[Int(bucket.rawValue)].put(key, value)
+        if bucket == .key, self.firstRevision == nil {
+            self.firstRevision = RevisionKey.parse(key)?.revision.main
+        }
         self.changes += 1
         self.bytes += key.count + value.count
     }
@@ -24,6 +29,7 @@ struct Batch: Sendable {
         }
         self.changes = 0
         self.bytes = 0
+        self.firstRevision = nil
     }
 }
 

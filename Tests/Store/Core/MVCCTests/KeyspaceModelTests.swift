@@ -103,8 +103,8 @@ struct Pair {
                     limit: limit,
                     into: &writer
                 )
-                guard var read = long.map(LongRead.txn) else { return writer.bytes }
-                while !self.keyspace.readStep(&read, limit: limit, into: &writer) {}
+                guard var read = long else { return writer.bytes }
+                while try !self.keyspace.readStep(&read, limit: limit, into: &writer) {}
                 return writer.bytes
             }
             #expect(pieces == whole, "\(request)")

@@ -37,7 +37,9 @@ struct LongRangeTests {
             let piece = keyspace.measureStep(&ahead, limit: limit, scratch: &scratch)
             (measured, isMeasured) = (measured + piece.bytes, piece.isDone)
         }
-        while !keyspace.readStep(&read, limit: limit, into: &sent) { try put(random.below(200)) }
+        while try !keyspace.readStep(&read, limit: limit, into: &sent) {
+            try put(random.below(200))
+        }
         #expect(measured == whole.bytes.count)
         #expect(sent.bytes == whole.bytes)
     }

@@ -42,11 +42,16 @@ public protocol Backend {
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ omitted: OmittedValue?) -> Bool
     )
 
+    /// Nil if the backend has no view to give now, so that the caller has to read the rows itself.
+    func committedRevisions() -> (any CommittedRevisions)?
+
     /// Stops the member, because a row that must exist was not found.
     func stop(missing revision: Int64) -> Never
 }
 
 extension Backend {
+    public func committedRevisions() -> (any CommittedRevisions)? { nil }
+
     public func stop(missing revision: Int64) -> Never {
         preconditionFailure("revision \(revision) is not in the database")
     }

@@ -31,7 +31,7 @@ public enum RevisionKey {
     private static let deletion = UInt8(ascii: "t")
 
     /// Overwrites `bytes` with a revision key, reusing its capacity.
-    static func write(_ revision: Revision, isDeletion: Bool, to bytes: inout [UInt8]) {
+    package static func write(_ revision: Revision, isDeletion: Bool, to bytes: inout [UInt8]) {
         bytes.removeAll(keepingCapacity: true)
         Self.append(revision, to: &bytes)
         if isDeletion { bytes.append(Self.deletion) }

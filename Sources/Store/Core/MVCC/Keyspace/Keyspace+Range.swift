@@ -40,12 +40,14 @@ extension Keyspace {
         let start = writer.bytes.count
         if self.answer(request, at: revision, header, limit, into: &writer) { return nil }
         writer.removeAll(from: start)
-        return self.longRange(request, at: revision, header)
+        self.deferredRows = nil
+        return self.longRange(request, at: revision, current: self.revisionInTransaction, header)
     }
 
     func longRange(
         _ request: RangeRequest,
         at revision: Int64,
+        current: Int64,
         _ header: ResponseHeader
     ) -> LongRange {
         var request = request
@@ -56,7 +58,7 @@ extension Keyspace {
             request,
             header,
             revision: revision,
-            current: self.revisionInTransaction,
+            current: current,
             count: isCurrent
                 ? self.countLive(request.key, request.rangeEnd)
                 : self.countFromEarlierPage(request, at: revision)
@@ -123,13 +125,14 @@ extension Keyspace {
             }
         }
         guard self.found.isEmpty || known <= bytesMax else { return false }
+        self.beginDeferring(bytes: known)
         if areAllKnown {
             self.splice(self.found, keysOnly, into: &writer)
             return true
         }
         let start = writer.bytes.count
         for key in self.found {
-            guard writer.bytes.count - start <= bytesMax else { return false }
+            guard writer.bytes.count - start + self.deferredBytes <= bytesMax else { return false }
             self.splice(key, keysOnly, into: &writer)
         }
         return true

@@ -14,7 +14,11 @@ extension Keyspace {
     /// Without the value, the index and the leases have all fields, so no row is read.
     func splice(_ key: FoundKey, _ keyOnly: Bool, into writer: inout WireWriter) {
         let state = key.state
-        guard keyOnly else { return self.splice(state.modified, 2, into: &writer) }
+        guard keyOnly else {
+            let isDeferred = self.deferRow(of: state, in: &writer)
+            if !isDeferred { self.splice(state.modified, 2, into: &writer) }
+            return
+        }
         let lease =
             self.index.earlierLease(key.handle, at: state.modified.main)
             ?? self.lessor.storedLease(of: key.handle)
@@ -29,7 +33,7 @@ extension Keyspace {
 
     /// Appends the rows of several keys to a RangeResponse, with one read of the backend.
     func splice(_ keys: [FoundKey], _ keysOnly: Bool, into writer: inout WireWriter) {
-        guard keys.count > 1, !keysOnly else {
+        guard keys.count > 1, !keysOnly, self.deferredRows == nil else {
             for key in keys { self.splice(key, keysOnly, into: &writer) }
             return
         }

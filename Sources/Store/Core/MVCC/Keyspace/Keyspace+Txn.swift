@@ -21,7 +21,7 @@ extension Keyspace {
         into writer: inout WireWriter
     ) throws(EtcdError) {
         var path: [Bool] = []
-        self.decide(request, &path)
+        Self.decide(request, &path) { self.holds($0) }
         #if PlantedBugs
         if PlantedBug.transactionHalfApplied.isAlive {
             return try self.halfApply(request, path, header: header, into: &writer)
@@ -32,7 +32,7 @@ extension Keyspace {
         // Validate all puts before any range, to return the same error as etcd.
         try self.checkPuts(request, path, &step, &check)
         step = 0
-        try self.checkRanges(request, path, &step)
+        try Self.checkRanges(request, path, &step, within: self.readableRevisions)
         let before = self.counts.operations
         var body = WireWriter()
         step = 0
@@ -44,7 +44,7 @@ extension Keyspace {
 
     /// Serves a read-only transaction that fits within `limit`, and returns nil.
     ///
-    /// For a larger one, it appends nothing and returns a `LongTxn` to continue with `readStep`.
+    /// For a larger one, it appends nothing and returns a `LongRead` to continue with `readStep`.
     ///
     /// - Throws: `compacted` or `futureRev` when a revision cannot be read.
     public func txn(
@@ -52,43 +52,95 @@ extension Keyspace {
         header: ResponseHeader,
         limit: RangeLimit,
         into writer: inout WireWriter
-    ) throws(EtcdError) -> LongTxn? {
-        var path: [Bool] = []
-        self.decide(request, &path)
-        var step = 0
-        try self.checkRanges(request, path, &step)
-        var ranges: [RangeRequest] = []
-        step = 0
-        let shape = TxnShape(request, path, &step, &ranges)
-        self.counts.ranges &+= ranges.count
-        if ranges.count > 1 { self.counts.transactions &+= 1 }
-        let revisions = ranges.map { $0.revision > 0 ? $0.revision : self.currentRevision }
+    ) throws(EtcdError) -> LongRead? {
+        var comparison = LongComparison(
+            request: request,
+            header: header,
+            revision: self.currentRevision,
+            compactRevision: self.compactRevision
+        )
+        guard let path = self.compareStep(&comparison, limit: limit) else {
+            return .comparison(comparison)
+        }
+        let (shape, ranges) = try self.branches(path, of: comparison)
         let start = writer.bytes.count
         Self.write(header, at: self.currentRevision, into: &writer)
-        let headerEnd = writer.bytes.count
         let inner = ResponseHeader()
         var isShort = true
         shape.write(to: &writer) { place, writer in
             isShort =
                 isShort && writer.bytes.count - start <= limit.bytes
-                && self.answer(ranges[place], at: revisions[place], inner, limit, into: &writer)
+                && self.answer(
+                    ranges[place],
+                    at: ranges[place].revision,
+                    inner,
+                    limit,
+                    into: &writer
+                )
         }
         guard !isShort else { return nil }
-        defer { writer.removeAll(from: start) }
-        return LongTxn(
-            header: Array(writer.bytes[start..<headerEnd]),
-            shape: shape,
-            ranges: zip(ranges, revisions).map { self.longRange($0, at: $1, inner) }
-        )
+        writer.removeAll(from: start)
+        return .txn(self.longTxn(shape, ranges, after: comparison))
     }
 
-    /// Evaluates the compares and appends each transaction's outcome to `path`, depth first.
-    private func decide(_ request: TxnRequest, _ path: inout [Bool]) {
-        let succeeds = request.compare.allSatisfy { self.holds($0) }
+    /// Validates and counts the ranges in the chosen branches, and gives each its revision.
+    func branches(
+        _ path: [Bool],
+        of comparison: LongComparison
+    ) throws(EtcdError) -> (shape: TxnShape, ranges: [RangeRequest]) {
+        var step = 0
+        try Self.checkRanges(
+            comparison.request,
+            path,
+            &step,
+            within: (comparison.compactRevision, comparison.revision)
+        )
+        var ranges: [RangeRequest] = []
+        step = 0
+        let shape = TxnShape(comparison.request, path, &step, &ranges)
+        self.counts.ranges &+= ranges.count
+        if ranges.count > 1 { self.counts.transactions &+= 1 }
+        for place in ranges.indices where ranges[place].revision <= 0 {
+            ranges[place].revision = comparison.revision
+        }
+        return (shape, ranges)
+    }
+
+    func longTxn(
+        _ shape: TxnShape,
+        _ ranges: [RangeRequest],
+        after comparison: LongComparison
+    ) -> LongTxn {
+        var header = WireWriter()
+        Self.write(comparison.header, at: comparison.revision, into: &header)
+        let longRanges = ranges.map {
+            self.longRange($0, at: $0.revision, current: comparison.revision, ResponseHeader())
+        }
+        return LongTxn(header: header.bytes, shape: shape, ranges: longRanges)
+    }
+
+    /// Appends each transaction's outcome to `path`, depth first; false as soon as `holds` gives nil.
+    @discardableResult
+    static func decide(
+        _ request: TxnRequest,
+        _ path: inout [Bool],
+        holds: (Compare) -> Bool?
+    ) -> Bool {
+        var succeeds = true
+        for compare in request.compare where succeeds {
+            guard let result = holds(compare) else { return false }
+            succeeds = result
+        }
         path.append(succeeds)
         for operation in succeeds ? request.success : request.failure {
-            if case .requestTxn(let nested)? = operation.request { self.decide(nested, &path) }
+            guard case .requestTxn(let nested)? = operation.request else { continue }
+            guard Self.decide(nested, &path, holds: holds) else { return false }
         }
+        return true
+    }
+
+    private var readableRevisions: (first: Int64, last: Int64) {
+        (self.compactRevision, self.currentRevision)
     }
 
     private func checkPuts(
@@ -111,19 +163,21 @@ extension Keyspace {
         }
     }
 
-    private func checkRanges(
+    private static func checkRanges(
         _ request: TxnRequest,
         _ path: [Bool],
-        _ step: inout Int
+        _ step: inout Int,
+        within readable: (first: Int64, last: Int64)
     ) throws(EtcdError) {
         let operations = path[step] ? request.success : request.failure
         step += 1
         for operation in operations {
             switch operation.request {
             case .requestRange(let range)? where range.revision != 0:
-                if range.revision > self.currentRevision { throw .futureRev }
-                if range.revision < self.compactRevision { throw .compacted }
-            case .requestTxn(let nested)?: try self.checkRanges(nested, path, &step)
+                if range.revision > readable.last { throw .futureRev }
+                if range.revision < readable.first { throw .compacted }
+            case .requestTxn(let nested)?:
+                try Self.checkRanges(nested, path, &step, within: readable)
             default: break
             }
         }
@@ -218,7 +272,7 @@ extension Keyspace {
             let inner = [true] + path[step...]
             try self.checkPuts(request, inner, &first, &check)
             first = 0
-            try self.checkRanges(request, inner, &first)
+            try Self.checkRanges(request, inner, &first, within: self.readableRevisions)
             return nil
         } catch {
             return error
@@ -227,67 +281,3 @@ extension Keyspace {
 }
 
 #endif
-
-extension Keyspace {
-    /// Whether a compare holds for every key in its range.
-    ///
-    /// An empty range is compared as a zero KeyValue. A value compare then always fails, because a
-    /// missing key differs from an empty value.
-    private func holds(_ compare: Compare) -> Bool {
-        let revision = self.currentRevision
-        _ = self.find(compare.key, compare.rangeEnd, at: revision, limit: Int.max)
-        guard !self.found.isEmpty else {
-            return compare.target != .value && Self.holds(compare, nil, KeyValue())
-        }
-        for place in self.found.indices {
-            let state = self.found[place].state
-            var row = KeyValue(
-                createRevision: state.created,
-                modRevision: state.modified.main,
-                version: state.version
-            )
-            if compare.target == .value { row = self.keyValue(state.modified) }
-            let lease = self.lessor.lease(of: self.found[place].handle)
-            guard Self.holds(compare, lease, row) else { return false }
-        }
-        return true
-    }
-
-    private static func holds(_ compare: Compare, _ lease: Int64?, _ row: KeyValue) -> Bool {
-        let order: Int
-        switch (compare.target, compare.targetUnion) {
-        case (.value, .value(let value)?): order = ByteOrder.compare(row.value.span, value.span)
-        case (.value, _): order = row.value.count
-        case (.version, let union): order = Self.compare(row.version, union, compare.target)
-        case (.create, let union): order = Self.compare(row.createRevision, union, compare.target)
-        case (.mod, let union): order = Self.compare(row.modRevision, union, compare.target)
-        case (.lease, let union): order = Self.compare(lease ?? 0, union, compare.target)
-        default: order = 0
-        }
-        switch compare.result {
-        case .equal: return order == 0
-        case .notEqual: return order != 0
-        case .greater: return order > 0
-        case .less: return order < 0
-        default: return true
-        }
-    }
-
-    /// Compares `number` with the compare's operand, or with 0 if the operand does not match the
-    /// target.
-    private static func compare(
-        _ number: Int64,
-        _ union: Compare.TargetUnion?,
-        _ target: Compare.CompareTarget
-    ) -> Int {
-        let other: Int64 =
-            switch (target, union) {
-            case (.version, .version(let given)?): given
-            case (.create, .createRevision(let given)?): given
-            case (.mod, .modRevision(let given)?): given
-            case (.lease, .lease(let given)?): given
-            default: 0
-            }
-        return number < other ? -1 : number > other ? 1 : 0
-    }
-}

@@ -46,9 +46,9 @@ public struct LongRange: Sendable {
 
     /// Keys of the response whose rows this step will read in one batch, and the size of those
     /// rows.
-    var deferred: [FoundKey] = []
-    var deferredBytes = 0
-    /// Whether only the size of the response is needed, so that `deferred` rows are not read.
+    var batch: [FoundKey] = []
+    var batchBytes = 0
+    /// Whether only the size of the response is needed, so that `batch` rows are not read.
     var isMeasuring = false
 
     /// Matching keys, buffered for sorting until the scan ends.
@@ -102,7 +102,7 @@ public struct LongRange: Sendable {
     }
 
     /// The bytes outside the writer that count against a step's limit.
-    var unwrittenBytes: Int { self.valueBytes + (self.isMeasuring ? 0 : self.deferredBytes) }
+    var unwrittenBytes: Int { self.valueBytes + (self.isMeasuring ? 0 : self.batchBytes) }
 
     var knowsEnough: Bool { self.passed >= self.wanted && self.knownCount != nil }
 }
@@ -115,7 +115,7 @@ extension Keyspace {
         into writer: inout WireWriter
     ) -> Bool {
         let isDone = self.findNext(&range, limit, into: &writer)
-        self.spliceDeferred(&range, into: &writer)
+        self.spliceBatch(&range, into: &writer)
         guard isDone else { return false }
         Self.writeCounts(of: range, into: &writer)
         self.rememberCount(range.knownCount ?? range.counted, of: range.request, at: range.revision)
@@ -131,9 +131,9 @@ extension Keyspace {
     ) -> (bytes: Int, isDone: Bool) {
         let start = scratch.bytes.count
         defer { scratch.removeAll(from: start) }
-        (range.isMeasuring, range.deferredBytes) = (true, 0)
+        (range.isMeasuring, range.batchBytes) = (true, 0)
         let isDone = self.rangeStep(&range, limit: limit, into: &scratch)
-        return (scratch.bytes.count - start + range.deferredBytes, isDone)
+        return (scratch.bytes.count - start + range.batchBytes, isDone)
     }
 
     private func findNext(
@@ -169,18 +169,19 @@ extension Keyspace {
     private func answer(_ key: FoundKey, _ range: inout LongRange, into writer: inout WireWriter) {
         range.answered += 1
         guard let bytes = key.state.splicedBytes(keysOnly: range.request.keysOnly) else {
-            self.spliceDeferred(&range, into: &writer)
+            self.spliceBatch(&range, into: &writer)
             return self.splice(key, range.request.keysOnly, into: &writer)
         }
-        range.deferredBytes += bytes
-        if !range.isMeasuring { range.deferred.append(key) }
+        range.batchBytes += bytes
+        if !range.isMeasuring { range.batch.append(key) }
     }
 
-    private func spliceDeferred(_ range: inout LongRange, into writer: inout WireWriter) {
-        guard !range.deferred.isEmpty else { return }
-        self.splice(range.deferred, false, into: &writer)
-        range.deferred.removeAll(keepingCapacity: true)
-        range.deferredBytes = 0
+    private func spliceBatch(_ range: inout LongRange, into writer: inout WireWriter) {
+        guard !range.batch.isEmpty else { return }
+        self.beginDeferring(bytes: range.batchBytes)
+        self.splice(range.batch, false, into: &writer)
+        range.batch.removeAll(keepingCapacity: true)
+        range.batchBytes = 0
     }
 
     /// Scans the next keys of the index; true when the scan is complete.
@@ -200,7 +201,7 @@ extension Keyspace {
         while position != last {
             if range.knowsEnough { return true }
             let handle = self.index.keys.handle(at: position)
-            let bytes = writer.bytes.count - start + range.unwrittenBytes
+            let bytes = writer.bytes.count - start + self.deferredBytes + range.unwrittenBytes
             guard keysLeft > 0, bytes < limit.bytes else {
                 range.next = self.index.keys.key(handle)
                 return false
@@ -243,7 +244,7 @@ extension Keyspace {
     ) -> Bool {
         var keysLeft = limit.keys
         while range.answered < range.request.keyLimit, let run = range.heap.first {
-            let bytes = writer.bytes.count - start + range.unwrittenBytes
+            let bytes = writer.bytes.count - start + self.deferredBytes + range.unwrittenBytes
             guard keysLeft > 0, bytes < limit.bytes else { return false }
             keysLeft -= 1
             let key = range.found[range.runs[run].keys.lowerBound]

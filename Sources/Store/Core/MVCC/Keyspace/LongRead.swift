@@ -1,14 +1,18 @@
 public import Basics
+public import EtcdAPI
 
 /// A read whose response is built in bounded steps.
 public enum LongRead: Sendable {
     case range(LongRange)
+    /// Writes nothing, and becomes a `txn`.
+    case comparison(LongComparison)
     case txn(LongTxn)
 
     /// Whether physical compaction at this revision could delete rows that the read still needs.
     public func isTouched(byCompactionAt compacted: Int64) -> Bool {
         switch self {
         case .range(let range): range.isTouched(byCompactionAt: compacted)
+        case .comparison(let comparison): comparison.compactRevision < compacted
         case .txn(let txn): txn.ranges.contains { $0.isTouched(byCompactionAt: compacted) }
         }
     }
@@ -42,17 +46,26 @@ public struct LongTxn: Sendable {
 
 extension Keyspace {
     /// Appends the next chunk of a read's response, within `limit`; true if it was the last.
+    ///
+    /// - Throws: Before the first byte, if a transaction's branch reads a compacted or future revision.
     public func readStep(
         _ read: inout LongRead,
         limit: RangeLimit,
         into writer: inout WireWriter
-    ) -> Bool {
+    ) throws(EtcdError) -> Bool {
         // Consuming it leaves one owner of its arrays, which are then changed in place.
         switch consume read {
         case .range(var range):
             let isDone = self.rangeStep(&range, limit: limit, into: &writer)
             read = .range(range)
             return isDone
+        case .comparison(var comparison):
+            let path = self.compareStep(&comparison, limit: limit)
+            read = .comparison(comparison)
+            guard let path else { return false }
+            let (shape, ranges) = try self.branches(path, of: comparison)
+            read = .txn(self.longTxn(shape, ranges, after: comparison))
+            return false
         case .txn(var txn):
             let isDone = self.step(&txn, limit, into: &writer)
             read = .txn(txn)
@@ -71,6 +84,7 @@ extension Keyspace {
             let result = self.measureStep(&range, limit: limit, scratch: &scratch)
             read = .range(range)
             return result
+        case .comparison: preconditionFailure("a response is measured before its first chunk")
         case .txn(var txn):
             let start = scratch.bytes.count
             defer { scratch.removeAll(from: start) }

@@ -116,7 +116,7 @@ extension ReplicaCore {
     /// Whether this flush has spent its response budget, beyond which reads would delay watchers
     /// and peers.
     private var hasAnsweredEnough: Bool {
-        self.answers.bytes.count >= 2 * self.options.sliceBytes
+        self.answers.bytes.count + self.out.deferredBytes >= 2 * self.options.sliceBytes
     }
 
     /// Serves a read from the applied state.
@@ -131,12 +131,14 @@ extension ReplicaCore {
             case .range(let range):
                 try self.rights(of: read.caller)?.read(range.key, range.rangeEnd)
                 if self.cluster.hasAlarm(.corrupt) { throw .corrupt }
-                let long = try self.keyspace.range(
-                    range,
-                    header: self.header,
-                    limit: self.slice,
-                    into: &self.answers
-                )
+                let long = try self.deferringRows(of: token) { writer throws(EtcdError) in
+                    try self.keyspace.range(
+                        range,
+                        header: self.header,
+                        limit: self.slice,
+                        into: &writer
+                    )
+                }
                 if let long { return self.begin(token, .range(long), read) }
             case .txn(let txn):
                 try self.check(.txn(txn), by: read.caller)
@@ -147,7 +149,7 @@ extension ReplicaCore {
                     limit: self.slice,
                     into: &self.answers
                 )
-                if let long { return self.begin(token, .txn(long), read) }
+                if let long { return self.begin(token, long, read) }
             case .memberList:
                 let members = self.cluster.members.map(\.message)
                 MemberListResponse(header: self.header, members: members)

@@ -12,6 +12,19 @@ extension ReplicaCore {
         RangeLimit(keys: self.options.sliceRows, bytes: self.options.sliceBytes)
     }
 
+    /// Has `body` append to `answers`, and hands the rows that it leaves out to the server.
+    func deferringRows<Result>(
+        of token: UInt64,
+        _ body: (inout WireWriter) throws(EtcdError) -> Result
+    ) throws(EtcdError) -> Result {
+        let (result, rows) = try self.keyspace.deferringRows(of: &self.answers, body)
+        if let rows {
+            self.out.deferredRows[token] = rows
+            self.out.deferredBytes += rows.byteCount
+        }
+        return result
+    }
+
     /// Starts a read that is too large for one flush.
     func begin(_ token: UInt64, _ range: LongRead, _ read: PendingRead) {
         self.wantsTurn = true
@@ -60,15 +73,23 @@ extension ReplicaCore {
         // Stream in smaller chunks: any number of responses may be streaming, each with a chunk in
         // memory.
         if answer.isFlowing { slice.bytes = max(1, slice.bytes / 4) }
-        if self.keyspace.readStep(&answer.range, limit: slice, into: &self.answers) {
-            self.answer(answer.token, from: start)
+        do throws(EtcdError) {
+            let isDone = try self.deferringRows(of: answer.token) { writer throws(EtcdError) in
+                try self.keyspace.readStep(&answer.range, limit: slice, into: &writer)
+            }
+            if isDone {
+                self.answer(answer.token, from: start)
+                return true
+            }
+        } catch {
+            self.answer(answer.token, error)
             return true
         }
         let part = start..<self.answers.bytes.count
         guard !part.isEmpty else { return false }
         self.out.replies.append(Reply(token: answer.token, result: .part(part)))
         guard case .buffering(let earlier) = answer.phase else { return false }
-        let bytes = earlier + part.count
+        let bytes = earlier + part.count + (self.out.deferredRows[answer.token]?.byteCount ?? 0)
         answer.phase =
             bytes < slice.bytes ? .buffering(bytes: bytes) : .measuring(answer.range, bytes: 0)
         return false

@@ -26,28 +26,32 @@ struct ValueLogReader: ~Copyable {
             self.buffer.deallocate()
             self.buffer = .allocate(byteCount: pointer.rowBytes, alignment: 8)
         }
+        let row = UnsafeMutableRawBufferPointer(rebasing: self.buffer[..<pointer.rowBytes])
+        self.copyRow(at: pointer, into: row)
+        return UnsafeRawBufferPointer(row).assumingMemoryBound(to: UInt8.self)
+    }
+
+    /// Assembles and verifies a row in a buffer of its length.
+    mutating func copyRow(at pointer: ValuePointer, into buffer: UnsafeMutableRawBufferPointer) {
+        func copy(_ bytes: Slice<UnsafeBufferPointer<UInt8>>, to offset: Int) {
+            UnsafeMutableRawBufferPointer(rebasing: buffer[offset...])
+                .copyMemory(from: UnsafeRawBufferPointer(UnsafeBufferPointer(rebasing: bytes)))
+        }
         let logged = pointer.position..<pointer.position + pointer.addresses.count
-        self.copy(pointer.rest[..<pointer.position], to: 0)
-        self.copy(pointer.rest[pointer.position...], to: logged.upperBound)
+        copy(pointer.rest[..<pointer.position], to: 0)
+        copy(pointer.rest[pointer.position...], to: logged.upperBound)
         var done = 0
         while done < logged.count {
             let bytes = self.bytes(from: pointer.addresses.lowerBound + UInt64(done))
                 .assumingMemoryBound(to: UInt8.self).prefix(logged.count - done)
-            self.copy(bytes, to: logged.lowerBound + done)
+            copy(bytes, to: logged.lowerBound + done)
             self.walked.add(UnsafeBufferPointer(rebasing: bytes))
             done += bytes.count
         }
-        let filled = UnsafeRawBufferPointer(rebasing: self.buffer[..<pointer.rowBytes])
-        let row = filled.assumingMemoryBound(to: UInt8.self)
+        let row = UnsafeRawBufferPointer(buffer).assumingMemoryBound(to: UInt8.self)
         guard CRC32C.update(0, row.span.extracting(logged)) == pointer.checksum else {
             stopMember(RowFormat.mismatch)
         }
-        return row
-    }
-
-    private func copy(_ bytes: Slice<UnsafeBufferPointer<UInt8>>, to offset: Int) {
-        UnsafeMutableRawBufferPointer(rebasing: self.buffer[offset...])
-            .copyMemory(from: UnsafeRawBufferPointer(UnsafeBufferPointer(rebasing: bytes)))
     }
 
     /// The bytes from an address to the end of its extent.

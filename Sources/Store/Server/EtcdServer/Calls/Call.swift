@@ -45,10 +45,10 @@ enum CallWay {
         }
     }
 
-    func succeed(_ answer: ByteBuffer) {
+    func succeed(_ answer: ResponseBytes) {
         switch self {
-        case .grpc(let call): call.succeed(answer)
-        case .other(let outlet): outlet.finish(.success(answer))
+        case .grpc(let call): call.succeed(answer.fetch())
+        case .other(let outlet): outlet.succeed(answer)
         }
     }
 
@@ -56,6 +56,14 @@ enum CallWay {
         switch self {
         case .grpc(let call): call.fail(error)
         case .other(let outlet): outlet.finish(.failure(error))
+        }
+    }
+
+    /// Whether there is a value in `pieces`, without the allocation of its box.
+    var takesPieces: Bool {
+        switch self {
+        case .grpc: true
+        case .other(let outlet): outlet.pieces != nil
         }
     }
 
@@ -85,11 +93,14 @@ protocol CallOutlet: AnyObject {
     var pieces: (any PieceOutlet)? { get }
 
     func finish(_ result: Result<ByteBuffer, GRPCError>)
+    func succeed(_ response: ResponseBytes)
     func onCancel(_ body: @escaping () -> Void)
 }
 
 extension CallOutlet {
     var pieces: (any PieceOutlet)? { nil }
+
+    func succeed(_ response: ResponseBytes) { self.finish(.success(response.fetch())) }
 }
 
 /// A port's end of a call whose one answer is sent in pieces.
@@ -100,6 +111,11 @@ protocol PieceOutlet {
     func begin(length: Int, onWritable: @escaping () -> Void)
     /// The piece that completes the length ends the call.
     func send(_ piece: ByteBuffer)
+    func send(_ piece: ResponseBytes)
+}
+
+extension PieceOutlet {
+    func send(_ piece: ResponseBytes) { self.send(piece.fetch()) }
 }
 
 /// A port's end of a stream, with the meanings of `GRPCServerStream`.
@@ -108,12 +124,17 @@ protocol StreamOutlet {
     var isWritable: Bool { get }
 
     func send(_ message: ByteBuffer)
+    func send(_ message: ResponseBytes)
     /// Sends one message in two parts; `start` and each block of `rest` consist of whole fields.
     func send(_ start: ByteBuffer, _ rest: SharedBytes)
     func succeed()
     func fail(_ error: GRPCError)
     func pauseReading()
     func resumeReading()
+}
+
+extension StreamOutlet {
+    func send(_ message: ResponseBytes) { self.send(message.fetch()) }
 }
 
 /// The member's end of a stream, which its port feeds.

@@ -58,13 +58,17 @@ final class CountedStream: StreamOutlet, StreamHandler {
     var isWritable: Bool { self.outlet.isWritable }
 
     func send(_ message: ByteBuffer) {
-        self.member.countSent(message, self.method)
+        self.member.countSent(bytes: message.readableBytes, self.method)
+        self.outlet.send(message)
+    }
+
+    func send(_ message: ResponseBytes) {
+        self.member.countSent(bytes: message.count, self.method)
         self.outlet.send(message)
     }
 
     func send(_ start: ByteBuffer, _ rest: SharedBytes) {
-        self.member.countSent(start, self.method)
-        self.member.counts.sentBytes &+= rest.count
+        self.member.countSent(bytes: start.readableBytes + rest.count, self.method)
         self.outlet.send(start, rest)
     }
 
@@ -80,9 +84,9 @@ extension Member {
         self.counts.receivedBytes &+= message.readableBytes
     }
 
-    func countSent(_ message: ByteBuffer, _ method: Int) {
+    func countSent(bytes: Int, _ method: Int) {
         self.counts.methods[method].sent &+= 1
-        self.counts.sentBytes &+= message.readableBytes
+        self.counts.sentBytes &+= bytes
     }
 
     func countEnd(_ code: GRPCStatusCode, _ method: Int, began: Int64) {

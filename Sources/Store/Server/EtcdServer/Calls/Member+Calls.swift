@@ -143,8 +143,8 @@ extension Member {
 
     // The end of a call.
 
-    func reply(to call: Call, bytes: ByteBuffer) {
-        if !call.isPeers { self.countSent(bytes, call.method) }
+    func reply(to call: Call, bytes: ResponseBytes) {
+        if !call.isPeers { self.countSent(bytes: bytes.count, call.method) }
         self.noteEnd(of: call, .ok)
         call.way.succeed(bytes)
     }
@@ -160,12 +160,13 @@ extension Member {
     }
 
     func reply(to call: Call, with message: some WireMessage) {
-        self.reply(to: call, bytes: ByteBuffer(bytes: message.encode()))
+        self.reply(to: call, .success(message.encode()))
     }
 
     func reply(to call: Call, _ result: Result<[UInt8], GRPCError>) {
         switch result {
-        case .success(let bytes): self.reply(to: call, bytes: ByteBuffer(bytes: bytes))
+        case .success(let bytes):
+            self.reply(to: call, bytes: ResponseBytes(ByteBuffer(bytes: bytes)))
         case .failure(let error): self.refuse(call, error)
         }
     }

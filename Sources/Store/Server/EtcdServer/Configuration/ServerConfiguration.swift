@@ -54,6 +54,8 @@ package struct ServerConfiguration: Sendable {
     package var advancesElectionTicks: Bool
     package var preVotes: Bool
     package var redirectsWithoutLeader: Bool
+    /// 0 if the consensus thread serves the clients.
+    package var clientThreads: Int
     /// Whether a change of members that could lose the quorum is refused.
     package var checksReconfiguration: Bool
     package var learnersMax: Int

@@ -6,7 +6,7 @@ import ReplicaCore
 /// An answer that the core makes in pieces.
 struct LongAnswer {
     /// The pieces that came before the answer's length was known; later, the piece that completes it.
-    var buffered = ByteBuffer()
+    var buffered = ResponseBytes()
     /// Where pieces go from then on.
     var outlet: (any PieceOutlet)?
     /// How many bytes the outlet has yet to get.
@@ -20,11 +20,10 @@ extension Member {
     ///
     /// With the first piece the call begins to be watched: what a client no longer waits for is not
     /// gone on with. Short answers do without, since that would cost each of them an allocation.
-    func take(piece: ByteBuffer?, _ token: UInt64) {
-        guard var piece else { return }
+    func take(piece: ResponseBytes, _ token: UInt64) {
         if let outlet = self.longAnswers[token]?.outlet { return self.send(piece, outlet, token) }
-        if self.longAnswers[token]?.buffered.writeBuffer(&piece) != nil { return }
-        self.longAnswers[token] = LongAnswer(buffered: ByteBuffer(buffer: piece))
+        if self.longAnswers[token]?.buffered.append(piece) != nil { return }
+        self.longAnswers[token] = LongAnswer(buffered: piece)
         guard case .call(let call)? = self.pending.waiter(token) else { return }
         call.way.onCancel(on: self.loop) { self.giveUp(token) }
     }
@@ -34,7 +33,7 @@ extension Member {
         guard case .call(let call)? = self.pending.waiter(token), let outlet = call.way.pieces,
             let buffered = self.longAnswers[token]?.buffered
         else { return }
-        let length = buffered.readableBytes + remainder
+        let length = buffered.count + remainder
         let backlog = AnswerBacklog.Share(of: self.answerBacklog)
         self.longAnswers[token] = LongAnswer(outlet: outlet, missingBytes: length, backlog: backlog)
         // The port keeps this closure, and so the share, for as long as it keeps the answer's bytes.
@@ -48,13 +47,13 @@ extension Member {
         self.send(buffered, outlet, token)
     }
 
-    private func send(_ piece: ByteBuffer, _ outlet: any PieceOutlet, _ token: UInt64) {
+    private func send(_ piece: ResponseBytes, _ outlet: any PieceOutlet, _ token: UInt64) {
         let backlog = self.longAnswers[token]?.backlog
-        guard backlog?.admit(piece.readableBytes) != false else {
+        guard backlog?.admit(piece.count) != false else {
             return self.giveUp(token, self.status(.compacted))
         }
-        self.counts.sentBytes &+= piece.readableBytes
-        self.longAnswers[token]?.missingBytes -= piece.readableBytes
+        self.counts.sentBytes &+= piece.count
+        self.longAnswers[token]?.missingBytes -= piece.count
         // The core may take further steps that add nothing; the call ends with the last of them.
         guard self.longAnswers[token]?.missingBytes != 0 else {
             self.longAnswers[token]?.buffered = piece
@@ -67,12 +66,12 @@ extension Member {
     }
 
     /// Ends a call with the last piece of its answer.
-    func finish(_ answer: consuming LongAnswer, with last: ByteBuffer, _ call: Call) {
+    func finish(_ answer: consuming LongAnswer, with last: ResponseBytes, _ call: Call) {
         guard let outlet = answer.outlet else {
-            answer.buffered.writeImmutableBuffer(last)
+            answer.buffered.append(last)
             return self.reply(to: call, bytes: answer.buffered)
         }
-        self.countSent(last, call.method)
+        self.countSent(bytes: last.count, call.method)
         self.noteEnd(of: call, .ok)
         outlet.send(answer.missingBytes == 0 ? answer.buffered : last)
     }

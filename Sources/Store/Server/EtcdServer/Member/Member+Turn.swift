@@ -75,49 +75,61 @@ extension Member {
         // One buffer for all answers of the turn; each answer is a slice of it.
         let bytes = ByteBuffer(bytes: self.effects.bytes)
         for reply in self.effects.replies {
-            if case .part(let range) = reply.result {
-                self.take(
-                    piece: bytes.getSlice(at: range.lowerBound, length: range.count),
-                    reply.token
-                )
+            let message = self.message(of: reply, in: bytes)
+            if case .part = reply.result {
+                self.take(piece: message, reply.token)
                 continue
             }
+            let begun = self.takeLongAnswer(reply.token)
             switch self.pending.take(reply.token) {
-            case .call(let call)?:
-                self.answer(call, reply, bytes)
-            case .closure(let body)?:
-                body(self.outcome(reply))
-            case nil:
-                break
+            case .call(let call)?: self.answer(call, reply.result, message, after: begun)
+            case .closure(let body)?: body(Self.outcome(reply.result, message, after: begun))
+            case nil: break
             }
         }
     }
 
-    private func answer(_ call: Call, _ reply: Reply, _ bytes: ByteBuffer) {
-        let token = reply.token
+    /// Empty for a reply that has no bytes.
+    private func message(of reply: Reply, in bytes: ByteBuffer) -> ResponseBytes {
         switch reply.result {
-        case .message(let range):
+        case .failed, .forward: return ResponseBytes()
+        case .message(let range), .part(let range):
             // The range lies within the buffer it was written for.
-            let message = bytes.getSlice(at: range.lowerBound, length: range.count) ?? ByteBuffer()
-            guard let begun = self.takeLongAnswer(token) else {
-                return self.reply(to: call, bytes: message)
-            }
+            let written = bytes.getSlice(at: range.lowerBound, length: range.count) ?? ByteBuffer()
+            guard !self.effects.deferredRows.isEmpty else { return ResponseBytes(written) }
+            return ResponseBytes(
+                written,
+                lacking: self.effects.deferredRows.removeValue(forKey: reply.token)
+            )
+        }
+    }
+
+    private func answer(
+        _ call: Call,
+        _ result: ReplicaResult,
+        _ message: ResponseBytes,
+        after begun: LongAnswer?
+    ) {
+        switch result {
+        case .message, .part:
+            guard let begun else { return self.reply(to: call, bytes: message) }
             self.finish(begun, with: message, call)
-        case .part: break
-        case .failed(let error):
-            _ = self.takeLongAnswer(token)
-            self.refuse(call, self.status(error))
+        case .failed(let error): self.refuse(call, self.status(error))
         // Only a peer's call comes here, and that peer looks for the leader itself.
         case .forward: self.refuse(call, self.status(.notLeader))
         }
     }
 
-    private func outcome(_ reply: Reply) -> PendingCalls.Outcome {
-        let begun =
-            self.takeLongAnswer(reply.token).map { Array($0.buffered.readableBytesView) } ?? []
-        switch reply.result {
-        case .message(let range), .part(let range):
-            return .message(begun + self.effects.bytes[range])
+    private static func outcome(
+        _ result: ReplicaResult,
+        _ message: ResponseBytes,
+        after begun: LongAnswer?
+    ) -> PendingCalls.Outcome {
+        switch result {
+        case .message, .part:
+            var whole = begun?.buffered
+            whole?.append(message)
+            return .message(Array(buffer: (whole ?? message).fetch()))
         case .failed(let error): return .failed(error)
         case .forward(let leader): return .forward(leader)
         }

@@ -112,7 +112,10 @@ final class Member {
         self.configuration = parts.configuration
         self.logger = parts.logger
         self.loop = loop
-        let descriptors = DescriptorBudget(limit: OwnUsage.openFilesMax)
+        let descriptors = DescriptorBudget(
+            limit: OwnUsage.openFilesMax,
+            clientThreads: parts.configuration.clientThreads
+        )
         self.forwardSlots = ForwardSlots(descriptors.forwards, on: loop)
         self.pacer = try LoopPacer(on: loop)
         self.database = parts.database

@@ -29,8 +29,8 @@ final class ClientPort: Sendable {
     ///   - protocols: What ALPN may agree on there, the preferred first.
     ///   - reusesPort: Whether other processes may listen there too.
     ///   - limit: How many connections may be open, here and at other ports that share it.
-    ///   - loop: Where connections are served.
-    ///   - served: What takes them over; set before `serve` is called.
+    ///   - group: The loops that get the connections in turn. The loop of `limit` accepts them.
+    ///   - accept: What takes them over.
     /// - Returns: The port, which accepts nobody yet.
     /// - Throws: Where and why listening is impossible.
     static func bind(
@@ -40,8 +40,8 @@ final class ClientPort: Sendable {
         protocols: [String],
         reusesPort: Bool,
         limit: ConnectionLimit.Shared,
-        on loop: any EventLoop,
-        serving served: NIOLoopBoundBox<Accept?>
+        on group: any EventLoopGroup,
+        accept: @escaping @Sendable (any Channel) throws -> Void
     ) throws(ProgramError) -> ClientPort {
         var listeners: [any Channel] = []
         let sockets = urls.sockets
@@ -58,7 +58,10 @@ final class ClientPort: Sendable {
                 takesPlainText: hasTwin
             )
             do {
-                let channel = try Self.bootstrap(loop, reusesPort && !url.isUnix, doorway, served)
+                let channel = try Self.bootstrap(limit.eventLoop, group, reusesPort && !url.isUnix)
+                    .childChannelInitializer { channel in
+                        channel.eventLoop.makeCompletedFuture { try doorway.admit(channel, accept) }
+                    }
                     .limited(by: limit)
                     .bind(listeningOn: url).wait()
                 listeners.append(channel)
@@ -75,11 +78,10 @@ final class ClientPort: Sendable {
 
     private static func bootstrap(
         _ loop: any EventLoop,
-        _ reusesPort: Bool,
-        _ doorway: Doorway,
-        _ served: NIOLoopBoundBox<Accept?>
+        _ group: any EventLoopGroup,
+        _ reusesPort: Bool
     ) -> ServerBootstrap {
-        ServerBootstrap(group: loop)
+        ServerBootstrap(group: loop, childGroup: group)
             .serverChannelOption(.backlog, value: 4096)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelOption(
@@ -89,12 +91,6 @@ final class ClientPort: Sendable {
             .serverChannelOption(.autoRead, value: false)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.writeBufferWaterMark, value: GRPCServer.writeBufferWaterMark)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    guard let accept = served.value else { throw ChannelError.ioOnClosedChannel }
-                    try doorway.admit(channel, accept)
-                }
-            }
     }
 
     func serve() {
@@ -118,72 +114,5 @@ final class ClientPort: Sendable {
         guard let error = error as? IOError else { return "\(error)" }
         let words = SystemError.text(error.errnoCode)
         return words.prefix(1).lowercased() + words.dropFirst()
-    }
-}
-
-/// What is served to clients: gRPC and HTTP.
-final class ClientService {
-    private let grpc: GRPCService
-    private let router: ClientRouter
-    private let pacer: LoopPacer
-    private let ports: [ClientPort]
-    private var isDismissing = false
-
-    init(grpc: GRPCService, router: ClientRouter, pacer: LoopPacer, ports: [ClientPort]) {
-        self.ports = ports
-        self.grpc = grpc
-        self.pacer = pacer
-        self.router = router
-    }
-
-    /// Serves whichever a new connection speaks.
-    func accept(_ channel: any Channel) throws {
-        let detector = ProtocolDetector(http1: self.acceptHTTP, http2: self.acceptHTTP2)
-        try channel.pipeline.syncOperations.addHandler(detector)
-    }
-
-    func acceptGRPC(_ channel: any Channel) throws {
-        try self.attach(channel, otherRequests: nil)
-    }
-
-    func acceptHTTP(_ channel: any Channel) throws {
-        try HTTPConnection.serve(channel, self.router(for: channel).route)
-    }
-
-    /// As in etcd, HTTP/2 carries the HTTP routes too if it runs over TLS, and otherwise only gRPC.
-    private func acceptHTTP2(_ channel: any Channel) throws {
-        let router = self.router(for: channel)
-        guard router.isSecure else { return try self.acceptGRPC(channel) }
-        let (peer, loop) = (channel.remoteAddress, channel.eventLoop)
-        try self.attach(channel) { HTTP2Responder($0, from: peer, on: loop, router.route) }
-    }
-
-    private func attach(_ channel: any Channel, otherRequests: HTTP2Exchange.Accept?) throws {
-        guard !self.isDismissing else { throw ChannelError.ioOnClosedChannel }
-        try self.grpc.attach(to: channel, pacedBy: self.pacer, otherRequests: otherRequests)
-    }
-
-    private func router(for channel: any Channel) -> ClientRouter {
-        var router = self.router
-        router.isSecure = TLSHandler.of(channel) != nil
-        router.commonName = TLSHandler.of(channel)?.commonName
-        return router
-    }
-
-    /// Stops listening and sends GOAWAY; the result succeeds when all gRPC connections are closed.
-    func dismissClients(on loop: any EventLoop) -> EventLoopFuture<Void> {
-        self.isDismissing = true
-        for port in self.ports { port.stopListening() }
-        return self.grpc.announceShutdown(on: loop)
-    }
-
-    /// Lets open calls end, for this long at most; `done` is called from any thread.
-    func shutDown(
-        grace: TimeAmount,
-        on loop: any EventLoop,
-        _ done: @escaping @Sendable () -> Void
-    ) {
-        let grpc = self.grpc
-        loop.makeFutureWithTask { await grpc.shutDown(grace: grace) }.whenComplete { _ in done() }
     }
 }

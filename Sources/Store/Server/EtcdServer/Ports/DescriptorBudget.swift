@@ -12,8 +12,8 @@ struct DescriptorBudget {
     private static let reservedMin = 150
 
     /// Divides a limit; what is left is for files and for the streams that this member opens to its peers.
-    init(limit: UInt64) {
-        let limit = Int(clamping: limit)
+    init(limit: UInt64, clientThreads: Int) {
+        let limit = Int(clamping: limit) - clientThreads * ClientThreads.descriptorsEach
         let reserved = min(max(Self.reservedMin, limit / 8), limit / 4 * 3)
         self.clients = max(1, limit - reserved)
         self.probes = max(1, reserved / 16)

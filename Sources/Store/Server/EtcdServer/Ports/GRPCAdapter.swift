@@ -4,7 +4,7 @@ import NIOCore
 
 /// Makes calls of what comes by gRPC.
 enum GRPCAdapter {
-    static func methods(of member: NIOLoopBound<Member>) -> [GRPCMethod] {
+    static func methods(of member: NIOLoopBound<any MemberAccess>) -> [GRPCMethod] {
         Method.all.map { method in
             guard case .stream = method.serving else {
                 return .deferredUnary(method.shape.path) { request, responder in

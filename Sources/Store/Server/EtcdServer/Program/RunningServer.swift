@@ -16,11 +16,7 @@ final class RunningServer: Sendable {
     private let clientTLS: TLSContext?
     private let logger: Logger
     private let loop: any EventLoop
-    /// What is served at the client URLs, at those for HTTP alone, and where probes ask; nil until the member is there.
-    private let clients: NIOLoopBoundBox<ClientPort.Accept?>
-    private let httpClients: NIOLoopBoundBox<ClientPort.Accept?>
-    private let probes: NIOLoopBoundBox<ClientPort.Accept?>
-    private let service: NIOLoopBoundBox<ClientService?>
+    private let clients: ClientThreads
     private let member: NIOLoopBoundBox<Member?>
     private let ended: EventLoopPromise<Int32>
 
@@ -36,10 +32,12 @@ final class RunningServer: Sendable {
         self.logger = logger
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         self.loop = loop
-        self.clients = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
-        self.httpClients = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
-        self.probes = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
-        self.service = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
+        loop.execute { ThreadName.set("consensus") }
+        do {
+            self.clients = try ClientThreads(count: configuration.clientThreads, beside: loop)
+        } catch {
+            throw ProgramError("cannot start the client threads: \(error); see --client-threads")
+        }
         self.member = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
         self.ended = loop.makePromise(of: Int32.self)
     }
@@ -49,7 +47,10 @@ final class RunningServer: Sendable {
         // A start that is refused drops it otherwise, at which a debug build of NIO traps.
         defer { self.ended.succeed(0) }
         defer { ServiceStatus.flush() }
-        let descriptors = DescriptorBudget(limit: OwnUsage.openFilesMax)
+        let descriptors = DescriptorBudget(
+            limit: OwnUsage.openFilesMax,
+            clientThreads: self.configuration.clientThreads
+        )
         let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.loop)
         let listener = try self.bindPeerPort(connectionsMax: descriptors.peers)
         defer { try? listener.close().wait() }
@@ -59,14 +60,16 @@ final class RunningServer: Sendable {
             flag: "listen-client-urls",
             protocols: isShared ? ["h2", "http/1.1"] : ["h2"],
             limit: clientLimit,
-            self.clients
+            on: self.clients.group,
+            accept: { try self.clients.accept($0, isForHTTP: false) }
         )
         defer { port.close() }
         let httpPort = try self.bind(
             self.configuration.listenClientHTTPURLs,
             flag: "listen-client-http-urls",
             limit: clientLimit,
-            self.httpClients
+            on: self.clients.group,
+            accept: { try self.clients.accept($0, isForHTTP: true) }
         )
         defer { httpPort.close() }
         let probePort = try self.bind(
@@ -75,7 +78,8 @@ final class RunningServer: Sendable {
             limit: ConnectionLimit.make(descriptors.probes, on: self.loop) {
                 HTTPConnection.isIdle($0)
             },
-            self.probes
+            on: self.loop,
+            accept: self.acceptProbe
         )
         defer { probePort.close() }
         let start = MemberStart(
@@ -88,7 +92,7 @@ final class RunningServer: Sendable {
         do {
             let started = self.loop.submit { try self.start(parts, listener, [port, httpPort]) }
             // What a signal asks for comes behind the start on the loop, and finds the member there.
-            self.handleSignals()
+            self.handleSignals(closing: [port, httpPort])
             try started.wait()
             // Whoever asks how the member is may do so before it has a leader.
             probePort.serve()
@@ -106,7 +110,8 @@ final class RunningServer: Sendable {
         flag: String,
         protocols: [String] = ["http/1.1"],
         limit: ConnectionLimit.Shared,
-        _ served: NIOLoopBoundBox<ClientPort.Accept?>
+        on group: any EventLoopGroup,
+        accept: @escaping @Sendable (any Channel) throws -> Void
     ) throws(ProgramError) -> ClientPort {
         try ClientPort.bind(
             urls,
@@ -115,9 +120,18 @@ final class RunningServer: Sendable {
             protocols: protocols,
             reusesPort: self.configuration.reusesPort,
             limit: limit,
-            on: self.loop,
-            serving: served
+            on: group,
+            accept: accept
         )
+    }
+
+    private func acceptProbe(_ channel: any Channel) throws {
+        guard let member = self.member.value else { throw ChannelError.ioOnClosedChannel }
+        try HTTPConnection.serve(channel) { request, reply in
+            BodilessReader {
+                HTTPRoute.serve(request, of: HTTPRoute.probes, by: member, reply.send)
+            }
+        }
     }
 
     private func bindPeerPort(connectionsMax: Int) throws(ProgramError) -> PeerListener {
@@ -142,44 +156,28 @@ final class RunningServer: Sendable {
     ) throws {
         let member = try Member(parts, loop: self.loop)
         self.member.value = member
-        let service = ClientService(
-            grpc: GRPCService(
-                options: Self.options(self.configuration),
-                handlers: GRPCAdapter.methods(of: NIOLoopBound(member, eventLoop: self.loop))
-            ),
-            router: ClientRouter(member),
-            pacer: member.pacer,
-            ports: ports
-        )
-        self.service.value = service
-        let isShared = self.configuration.listenClientHTTPURLs.isEmpty
-        self.clients.value = isShared ? service.accept : service.acceptGRPC
-        self.httpClients.value = service.acceptHTTP
-        self.probes.value = { channel in
-            try HTTPConnection.serve(channel) { request, reply in
-                BodilessReader {
-                    HTTPRoute.serve(request, of: HTTPRoute.probes, by: member, reply.send)
-                }
-            }
-        }
+        self.clients.start(for: member)
         member.becameReady = {
             for port in ports { port.serve() }
             self.tellReady(member)
         }
-        member.ended = { error in
-            ServiceStatus.tellStopping()
-            if let error {
-                self.ended.fail(error)
-            } else {
-                self.ended.succeed(0)
-            }
-        }
+        member.ended = self.memberEnded
         let transport = PeerTransport(
             options: try Self.peerOptions(self.configuration, parts),
             eventLoop: self.loop,
             delegate: member
         )
         member.start(transport, listener)
+    }
+
+    private func memberEnded(_ error: ProgramError?) {
+        ServiceStatus.tellStopping()
+        let result: Result<Int32, any Error> = error.map { .failure($0) } ?? .success(0)
+        // Its last response may be the one to its own removal.
+        self.clients.withEachService { $0.flush() }.whenComplete { _ in
+            self.ended.completeWith(result)
+        }
+        self.loop.scheduleTask(in: .seconds(1)) { self.ended.completeWith(result) }
     }
 
     private func logListeners() {
@@ -189,7 +187,10 @@ final class RunningServer: Sendable {
         for url in self.configuration.listenMetricsURLs {
             self.logger.info("serving metrics", .text("address", url.text))
         }
-        self.logger.info("now serving peer/client/metrics")
+        self.logger.info(
+            "now serving peer/client/metrics",
+            .number("client-threads", self.configuration.clientThreads)
+        )
     }
 
     private func tellReady(_ member: Member) {
@@ -199,18 +200,6 @@ final class RunningServer: Sendable {
             self.logger.info("serving client traffic \(how)", .text("address", url.address))
         }
         ServiceStatus.tell(["READY=1", "STATUS=\(member.serviceStatus)"])
-    }
-
-    private static func options(_ configuration: ServerConfiguration) -> GRPCServerOptions {
-        var options = GRPCServerOptions()
-        options.maxReceiveBytes = configuration.messageBytesMax
-        options.maxConcurrentStreams = configuration.streamsMax
-        options.keepaliveMinimumInterval = .nanoseconds(configuration.keepaliveMinimum)
-        options.keepaliveInterval =
-            configuration.keepaliveInterval == 0
-            ? nil : .nanoseconds(configuration.keepaliveInterval)
-        options.keepaliveTimeout = .nanoseconds(configuration.keepaliveTimeout)
-        return options
     }
 
     private static func peerOptions(
@@ -235,12 +224,12 @@ final class RunningServer: Sendable {
 
     // Signals.
 
-    private func handleSignals() {
+    private func handleSignals(closing ports: [ClientPort]) {
         Signals.ignoreBrokenPipes()
         for number in [Signals.terminate, Signals.interrupt] {
             do throws(PlatformError) {
                 try Signals.handle(number) { number in
-                    self.loop.execute { self.end(number) }
+                    self.loop.execute { self.end(number, closing: ports) }
                 }
             } catch {
                 self.logger.warn(
@@ -251,8 +240,8 @@ final class RunningServer: Sendable {
         }
     }
 
-    private func end(_ signal: Int32) {
-        guard let member = self.member.value, let service = self.service.value, !member.isEnding
+    private func end(_ signal: Int32, closing ports: [ClientPort]) {
+        guard let member = self.member.value, !member.isEnding
         else { return }
         self.logger.info(
             "received signal; shutting down",
@@ -265,8 +254,14 @@ final class RunningServer: Sendable {
         let patience = 2 * self.configuration.requestTimeoutMilliseconds
         self.loop.scheduleTask(in: .milliseconds(Int64(patience))) { ended.succeed(signal) }
         member.shutDown(
-            dismissClients: { service.dismissClients(on: self.loop) },
-            { service.shutDown(grace: .milliseconds(100), on: self.loop) { ended.succeed(signal) } }
+            dismissClients: {
+                for port in ports { port.stopListening() }
+                return self.clients.withEachService { $0.dismissClients() }
+            },
+            {
+                self.clients.withEachService { $0.shutDown(grace: .milliseconds(100)) }
+                    .whenComplete { _ in ended.succeed(signal) }
+            }
         )
     }
 }

@@ -72,23 +72,35 @@ final class RangeStream: StreamHandler {
         guard self.stream.isWritable, var range = self.range.take() else { return }
         var piece = WireWriter()
         let isLast: Bool
+        let rows: DeferredRows?
         do throws(EtcdError) {
             guard !self.member.isEnding else { throw .stopped }
             let core = self.member.core
             try core.rights(of: self.caller)?.read(self.asked.key, self.asked.rangeEnd)
-            isLast = try core.keyspace.rangeStep(&range, limit: core.slice, into: &piece)
+            (isLast, rows) = try core.keyspace.deferringRows(of: &piece) {
+                writer throws(EtcdError) in
+                try core.keyspace.rangeStep(&range, limit: core.slice, into: &writer)
+            }
         } catch {
             return self.stream.fail(self.member.status(error))
         }
         if !piece.bytes.isEmpty {
-            var message = WireWriter()
-            message.message(1, encoded: piece.bytes.span)
-            self.stream.send(ByteBuffer(bytes: message.bytes))
+            self.send(ResponseBytes(ByteBuffer(bytes: piece.bytes), lacking: rows))
         }
         guard !isLast else { return self.stream.succeed() }
         guard !self.isClosed else { return }
         self.range = range
         self.becameWritable()
+    }
+
+    /// Wraps a RangeResponse in the stream's message.
+    private func send(_ response: ResponseBytes) {
+        var field = WireWriter()
+        field.tag(1, .lengthDelimited)
+        field.varint(UInt64(response.count))
+        var message = ResponseBytes(ByteBuffer(bytes: field.bytes))
+        message.append(response)
+        self.stream.send(message)
     }
 
     /// The next piece waits until the loop has polled its sockets.

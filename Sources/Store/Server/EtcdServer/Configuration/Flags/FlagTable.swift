@@ -643,6 +643,12 @@ enum FlagTable {
             "How often to check for space to reclaim, and for a NOSPACE alarm to clear; 0 to disable (ternd only)."
         ),
         Flag(
+            "client-threads",
+            .text,
+            "auto",
+            "Threads that serve client connections; 0 serves them on the consensus thread, and auto follows the usable processors (ternd only)."
+        ),
+        Flag(
             "compat-version",
             .choice(["3.5", "3.6", "3.7"]),
             "3.6",

@@ -7,12 +7,12 @@ import NIOHTTP1
 
 /// Makes calls of JSON that is posted below `/v3/`, as etcd's gRPC gateway does.
 final class Gateway {
-    let member: Member
+    let member: any MemberAccess
     let dialect: JSONDialect
     private var routes: [String: (route: GatewayRoute, method: Method)] = [:]
     let encoder: GatewayEncoder
 
-    init(_ member: Member) {
+    init(_ member: any MemberAccess) {
         self.member = member
         self.encoder = GatewayEncoder(on: member.loop)
         self.dialect = member.configuration.compatibility == .v35 ? .before36 : .from36

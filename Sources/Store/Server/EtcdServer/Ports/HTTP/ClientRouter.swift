@@ -6,14 +6,14 @@ import StoreBasics
 /// Decides what becomes of a request to the client port: whether its host and origin are welcome, and
 /// whether the gateway, the v2 API or a route answers.
 struct ClientRouter {
-    private let member: Member
+    private let member: any MemberAccess
     private let gateway: Gateway?
     /// Whether the requests come by TLS.
     var isSecure = false
     /// Of the certificate that they come with, if one was verified.
     var commonName: String?
 
-    init(_ member: Member) {
+    init(_ member: any MemberAccess) {
         self.member = member
         self.gateway = member.configuration.servesGateway ? Gateway(member) : nil
     }
@@ -29,8 +29,10 @@ struct ClientRouter {
             return self.serveV2(request, reply)
         }
         return self.gateway?.serve(request, reply)
-            ?? BodilessReader {
-                HTTPRoute.serve(request, of: HTTPRoute.clients, by: self.member, reply.send)
+            ?? self.member.serve(reply) { member, reply in
+                BodilessReader {
+                    HTTPRoute.serve(request, of: HTTPRoute.clients, by: member, reply.send)
+                }
             }
     }
 
@@ -38,14 +40,17 @@ struct ClientRouter {
     ///
     /// Any page may post a form, and its browser adds the user's certificate unasked.
     private func serveV2(_ request: HTTPRequest, _ reply: HTTPReply) -> any HTTPReader {
+        func serve(as commonName: String?) -> any HTTPReader {
+            self.member.serve(reply) { V2Exchange($0, request, commonName: commonName, $1) }
+        }
         guard let origin = request.headers.first(name: "Origin"),
             self.member.configuration.origins?.contains(origin) != true
-        else { return V2Exchange(self.member, request, commonName: self.commonName, reply) }
+        else { return serve(as: self.commonName) }
         guard self.gateway != nil || request.method == .GET || request.method == .HEAD else {
             let sentence = "the origin \(GoValue.quoted(origin)) is not allowed by --cors"
             return BodilessReader { reply.send(.text(403, sentence)) }
         }
-        return V2Exchange(self.member, request, commonName: nil, reply)
+        return serve(as: nil)
     }
 
     /// A page may have its own name resolve to this member, and would then be of the same origin

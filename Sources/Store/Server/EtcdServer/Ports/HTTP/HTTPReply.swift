@@ -7,9 +7,9 @@ final class HTTPReply: ResponseWriter {
     /// What the response has besides its own headers.
     var headers: [(name: String, value: String)] = []
     private(set) var hasBegun = false
-    private let request: HTTPRequestHead
+    let request: HTTPRequestHead
     /// Nil once the response has ended, or the connection.
-    private var connection: (any HTTPOutput)?
+    private(set) var connection: (any HTTPOutput)?
     private var keepsAlive: Bool
 
     init(to request: HTTPRequestHead, on connection: any HTTPOutput) {

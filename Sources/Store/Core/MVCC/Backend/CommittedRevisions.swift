@@ -1,0 +1,18 @@
+/// A view of a backend's committed revisions, which one other thread may read later.
+///
+/// No commit, defragmentation or installed snapshot changes it.
+public protocol CommittedRevisions: Sendable {
+    /// It has every row that the backend had below this revision.
+    var end: Int64 { get }
+
+    /// Copies each row to its place in `response`; the rows are in revision order.
+    func copy(_ rows: [DeferredRow], into response: UnsafeMutableRawBufferPointer)
+}
+
+/// A stored KeyValue that a response leaves to be fetched later.
+public struct DeferredRow: BitwiseCopyable, Sendable {
+    public let revision: Revision
+    /// Its place in the complete response.
+    public let offset: Int
+    public let count: Int
+}

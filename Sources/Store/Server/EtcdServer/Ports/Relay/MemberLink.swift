@@ -1,0 +1,21 @@
+import GRPCTransport
+import NIOCore
+
+/// The two queues between one client thread and the consensus thread.
+final class MemberLink: Sendable {
+    let member: NIOLoopBound<Member>
+    let clientLoop: any EventLoop
+    let toMember: LoopQueue
+    let toClient: LoopQueue
+
+    /// For the consensus thread.
+    init(_ member: Member, clientPacer: NIOLoopBound<LoopPacer>) {
+        self.member = NIOLoopBound(member, eventLoop: member.loop)
+        self.clientLoop = clientPacer.eventLoop
+        self.toMember = LoopQueue(
+            from: clientPacer.eventLoop,
+            to: NIOLoopBound(member.pacer, eventLoop: member.loop)
+        )
+        self.toClient = LoopQueue(from: member.loop, to: clientPacer)
+    }
+}

@@ -1,0 +1,92 @@
+import GRPCTransport
+import NIOCore
+import NIOPosix
+
+/// The event loops that serve the clients' connections, each with its own `ClientService`.
+///
+/// With a count of 0 the consensus thread is the only one (docs/internals/decisions/0018-client-threads.md).
+final class ClientThreads: Sendable {
+    private static let countMax = 64
+    /// Three for SwiftNIO's loop and two for its pacer.
+    static let descriptorsEach = 5
+
+    let group: any EventLoopGroup
+    private let memberLoop: any EventLoop
+    /// One for each loop of `group`.
+    private let services: [NIOLoopBoundBox<ClientService?>]
+    /// One of each for each client thread.
+    private let pacers: [NIOLoopBound<LoopPacer>]
+    private let links: NIOLoopBoundBox<[MemberLink]>
+
+    /// Reads the value of `--client-threads`.
+    static func count(_ text: String) throws(ProgramError) -> Int {
+        // On two processors, waking another thread costs a request more than that thread saves.
+        if ["auto", ""].contains(text.lowercased()) {
+            return Processors.usable > 2 ? Processors.spare : 0
+        }
+        guard let count = Int(text), (0...Self.countMax).contains(count) else {
+            throw ProgramError(
+                "--client-threads must be auto or a number from 0 to \(Self.countMax)"
+            )
+        }
+        return count
+    }
+
+    /// Starts the threads; not for an event loop.
+    init(count: Int, beside memberLoop: any EventLoop) throws {
+        self.memberLoop = memberLoop
+        self.group = count == 0 ? memberLoop : MultiThreadedEventLoopGroup(numberOfThreads: count)
+        let loops = Array(self.group.makeIterator())
+        self.services = loops.map { .makeEmptyBox(eventLoop: $0) }
+        self.links = .makeBoxSendingValue([], eventLoop: memberLoop)
+        self.pacers = try loops.prefix(count).enumerated().map { number, loop in
+            try loop.submit {
+                ThreadName.set("client-\(number)")
+                return NIOLoopBound(try LoopPacer(on: loop), eventLoop: loop)
+            }.wait()
+        }
+    }
+
+    /// Serves a new connection, on its loop.
+    func accept(_ channel: any Channel, isForHTTP: Bool) throws {
+        guard let service = self.services.first(where: \.eventLoop.inEventLoop)?.value else {
+            throw ChannelError.ioOnClosedChannel
+        }
+        try service.accept(channel, isForHTTP: isForHTTP)
+    }
+
+    // On the consensus thread.
+
+    func start(for member: Member) {
+        if self.pacers.isEmpty { self.services[0].value = ClientService(member) }
+        for (pacer, service) in zip(self.pacers, self.services) {
+            let (link, configuration) = (
+                MemberLink(member, clientPacer: pacer), member.configuration
+            )
+            self.links.value.append(link)
+            link.clientLoop.execute {
+                service.value = ClientService(MemberProxy(link, configuration, pacer: pacer.value))
+            }
+        }
+    }
+
+    /// Calls `body` with each service on its loop, in order with the member's responses.
+    func withEachService(
+        _ body: @escaping @Sendable (ClientService) -> EventLoopFuture<Void>
+    ) -> EventLoopFuture<Void> {
+        let results = self.services.enumerated().map { number, service in
+            let done = self.memberLoop.makePromise(of: Void.self)
+            let work: LoopQueue.Work = {
+                guard let service = service.value else { return done.succeed() }
+                body(service).cascade(to: done)
+            }
+            if self.links.value.isEmpty {
+                work()
+            } else {
+                self.links.value[number].toClient.send(work)
+            }
+            return done.futureResult
+        }
+        return .andAllComplete(results, on: self.memberLoop)
+    }
+}
