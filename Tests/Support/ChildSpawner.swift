@@ -67,7 +67,9 @@ private func spawnWithDeathSignal(
     }
 
     let command = ["/usr/bin/setpriv", "--pdeathsig", "KILL", "--"] + arguments
-    let variables = ["PATH=/usr/bin:/bin", "HOME=/nonexistent"]
+    // ternd's default depends on the machine. etcd ignores the variable.
+    let threads = ProcessInfo.processInfo.environment["ETCD_CLIENT_THREADS"] ?? "4"
+    let variables = ["PATH=/usr/bin:/bin", "HOME=/nonexistent", "ETCD_CLIENT_THREADS=\(threads)"]
     var argv: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) } + [nil]
     var environment: [UnsafeMutablePointer<CChar>?] = variables.map { strdup($0) } + [nil]
     defer {

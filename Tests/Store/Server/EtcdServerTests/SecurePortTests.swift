@@ -55,6 +55,35 @@ import Testing
         )
     }
 
+    @Test func `a request is answered although it comes with the handshake's end and the input's`()
+        async throws
+    {
+        let stage = try await Certificates.stage()
+        let url = try await Self.start(stage)
+        let script = #"""
+            import socket, ssl, sys
+            context = ssl.create_default_context(cafile="ca.crt")
+            context.load_cert_chain("good.crt", "good.key")
+            incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+            tls = context.wrap_bio(incoming, outgoing, server_hostname="127.0.0.1")
+            connection = socket.create_connection(("127.0.0.1", sys.argv[1].split(":")[2]), 60)
+            for _ in range(100):
+                try:
+                    tls.do_handshake()
+                    break
+                except ssl.SSLWantReadError:
+                    connection.sendall(outgoing.read())
+                    incoming.write(connection.recv(65536))
+            tls.write(b"GET /version HTTP/1.1\r\nHost: a\r\n\r\n")
+            connection.sendall(outgoing.read(), socket.MSG_MORE)
+            connection.shutdown(socket.SHUT_WR)
+            incoming.write(connection.makefile("rb").read())
+            print(tls.read().decode())
+            """#
+        let result = try await stage.run(["/usr/bin/python3", "-c", script, url])
+        #expect(result.output.hasPrefix("HTTP/1.1 200"), "\(result.errors)")
+    }
+
     @Test func `a JSON watch streams over HTTP/2, and ends when its client leaves`() async throws {
         let stage = try await Certificates.stage()
         let url = try await Self.start(stage)

@@ -11,8 +11,9 @@ import Testing
 @Suite struct TurnTests {
     /// Two connections on one loop, which reads them in the order in which something came: the
     /// system names sockets in the order in which they became readable, however late it is asked.
-    @Test func `an event leaves before the answer to its put`() async throws {
-        let fixture = try await ternd()
+    @Test(arguments: [0, 1])
+    func `an event leaves before the answer to its put`(threads: Int) async throws {
+        let fixture = try await ternd(flags: ["--client-threads=\(threads)"])
         let port = fixture.members[0].clientPort
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let watching = try await GRPCConnection.connect(host: "127.0.0.1", port: port, group: group)
