@@ -185,6 +185,15 @@ struct LessorTests {
     }
 
     @Test
+    func `a checkpoint in the last second does not clear the earlier ones`() throws {
+        _ = try self.keyspace.grantLease(1, ttl: 100)
+        self.keyspace.lessor.promote(extension: 0)
+        self.keyspace.lessor.advance(ticks: 995)
+        let due = self.keyspace.lessor.takeCheckpoints(limit: 10)
+        #expect(due.map(\.remaining) == [1])
+    }
+
+    @Test
     func `the next leader goes on from a checkpoint`() throws {
         _ = try self.keyspace.grantLease(1, ttl: 100)
         self.keyspace.lessor.promote(extension: 0)

@@ -296,7 +296,9 @@ extension Lessor {
             lease.checkpoint = self.now + self.settings.checkpointTicks
             lease.hasCheckpoint = true
             self.leases[id] = lease
-            due.append((id, Int64((deadline - self.now) / self.settings.ticksPerSecond)))
+            // A checkpoint of 0 would clear the last one, and give the lease its whole TTL again.
+            let seconds = max(1, (deadline - self.now) / self.settings.ticksPerSecond)
+            due.append((id, Int64(seconds)))
         }
         return due
     }

@@ -160,6 +160,8 @@ extension ReplicaCore {
                 return try self.serve(token, accounts: request, by: read.caller)
             case .doubted(let request):
                 try self.check(request, by: read.caller)
+                // The quota may have room by now.
+                try self.validate(request)
                 return self.propose(token, request, by: read.caller)
             case .keepAlive(let lease): return self.renew(token, lease)
             case .timeToLive(let request): return self.describe(token, request)

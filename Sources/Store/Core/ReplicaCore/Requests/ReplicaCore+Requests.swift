@@ -43,7 +43,7 @@ extension ReplicaCore {
         case .range(let range): try self.take(token, range, caller)
         case .txn(let txn): try self.take(token, txn, caller)
         case .put(let put):
-            if self.hasRoom(for: .put(put)) { try RequestChecks.check(put) }
+            try self.validate(.put(put))
             self.propose(token, .put(put), by: caller)
         case .deleteRange(let deletion):
             try RequestChecks.check(deletion)
@@ -89,15 +89,23 @@ extension ReplicaCore {
     }
 
     private func take(_ token: UInt64, _ request: TxnRequest, _ caller: Caller) throws(EtcdError) {
-        if self.hasRoom(for: .txn(request)) {
-            try RequestChecks.check(request, operationsMax: self.options.operationsMax)
-        }
+        try self.validate(.txn(request))
         guard request.onlyReads else { return self.propose(token, .txn(request), by: caller) }
         let read = self.read(token, .txn(request), by: caller)
         if request.isSerializable {
             self.serveOrPostpone(read)
         } else {
             self.reads.next.append(read)
+        }
+    }
+
+    /// Rejects a malformed put or transaction, unless the quota will: as in etcd, that error comes first.
+    func validate(_ request: InternalRaftRequest.Request) throws(EtcdError) {
+        guard self.hasRoom(for: request) else { return }
+        switch request {
+        case .put(let put): try RequestChecks.check(put)
+        case .txn(let txn): try RequestChecks.check(txn, operationsMax: self.options.operationsMax)
+        default: break
         }
     }
 
