@@ -101,7 +101,8 @@ def per_listed_key(member: Member, lists: int) -> dict[str, float]:
 def under_callgrind(binary: str, size: int, *flags: str) -> Iterator[list[Member]]:
     """The members of a new cluster, the leader first."""
     with tempfile.TemporaryDirectory(prefix="instructions-") as directory, \
-            Cluster(f"{directory}/ternd", directory, size, flags=["--log-level=error", *flags]) as cluster:
+            Cluster(f"{directory}/ternd", directory, size,
+                    flags=["--log-level=error", "--client-threads=0", *flags]) as cluster:
         # Debian 12's valgrind gives up on the debugging information that Swift writes.
         run("objcopy", "--strip-debug", binary, cluster.binary)
         for member in cluster.members:

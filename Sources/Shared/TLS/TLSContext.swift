@@ -25,7 +25,10 @@ public final class TLSContext: Sendable {
     }()
 
     /// Runs a step of a handshake on a thread that is no event loop.
-    package typealias HandshakeRunner = @Sendable (_ step: @escaping @Sendable () -> Void) -> Void
+    ///
+    /// Later steps are urgent: behind a flood of first steps, every handshake would time out half done.
+    package typealias HandshakeRunner =
+        @Sendable (_ isUrgent: Bool, _ step: @escaping @Sendable () -> Void) -> Void
 
     /// What it was made of.
     public let settings: TLSSettings

@@ -123,7 +123,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         nonisolated(unsafe) let session = self.session
         let (channel, loop) = (context.channel, context.eventLoop)
         let done = NIOLoopBound({ self.endStep($0, context) }, eventLoop: loop)
-        run {
+        run(self.hasSent) {
             guard channel.isActive else { return }
             let result = Result(catching: session.shakeHands)
             loop.execute { done.value(result) }

@@ -137,7 +137,8 @@ public struct Effects: Sendable {
     ///
     /// Take them out, because they keep the backend from reusing pages.
     public var deferredRows: [UInt64: DeferredRows] = [:]
-    var deferredBytes = 0
+    /// The work of reads that `bytes` does not show: keys scanned, and bytes compared or deferred.
+    var readWork = (keys: 0, bytes: 0)
     /// The size of the rest of a chunked response, reported once when it becomes known.
     ///
     /// The server then knows the total length, so it can stream the chunks and apply backpressure
@@ -181,7 +182,7 @@ public struct Effects: Sendable {
         self.commit = nil
         self.replies.removeAll(keepingCapacity: true)
         if !self.deferredRows.isEmpty { self.deferredRows = [:] }
-        self.deferredBytes = 0
+        self.readWork = (0, 0)
         self.remainder = nil
         self.writer.removeAll()
         self.snapshotsToSend.removeAll()

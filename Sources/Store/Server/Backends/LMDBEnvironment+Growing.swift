@@ -1,5 +1,6 @@
 import CLMDB
 import Glibc
+import Synchronization
 
 extension LMDBEnvironment {
     /// Writes a batch, with more address space where it is needed.
@@ -11,6 +12,8 @@ extension LMDBEnvironment {
         let wanted = self.room.used + 3 * batch.bytes + (8 << 20)
         if wanted > self.room.map / 4 * 3, let bytes = self.next(wanted) {
             _ = try self.grow(to: bytes)
+        } else {
+            self.waitsToGrow.store(false, ordering: .relaxed)
         }
         while true {
             let code = self.write(batch)

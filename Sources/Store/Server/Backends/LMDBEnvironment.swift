@@ -29,10 +29,8 @@ final class LMDBEnvironment: @unchecked Sendable {
     var lengthsLetGo: (Int, Int)?
     /// The writer's estimate of the free pages that only one-page blocks can use; see `ValueBlockSizer`.
     var scatteredPages = 0
-    /// The snapshots that are being read.
+    /// The snapshots and `RevisionView`s that are open.
     let views = Mutex<[SnapshotView]>([])
-    /// The number of open `RevisionView`s.
-    let revisionViews = Atomic(0)
     /// Whether a reader kept the map from growing at the last attempt.
     let waitsToGrow = Atomic(false)
     /// The file opened once more, for its lock.

@@ -14,7 +14,6 @@ public final class LMDBSnapshot: Sendable {
 
     init(_ environment: LMDBEnvironment) throws(LMDBError) {
         self.view = try SnapshotView(environment)
-        environment.views.withLock { $0.append(self.view) }
     }
 
     /// Stops the member if a damaged page hides or misplaces rows, which a copy would make permanent.
@@ -89,6 +88,7 @@ final class SnapshotView: Sendable {
     init(_ environment: LMDBEnvironment) throws(LMDBError) {
         let transaction = try ReadTransaction(environment, staysOpen: true)
         self.open = Mutex(Open(transaction: transaction))
+        environment.views.withLock { $0.append(self) }
     }
 
     /// Ends it from outside, at the next row if one is being read.

@@ -38,6 +38,28 @@ import Testing
         return settings
     }
 
+    @Test func `many small compares are spread over turns`() throws {
+        let simulation = try Simulation(
+            1,
+            seed: 1,
+            Self.settings(rows: 100),
+            rows: try Self.rows(90)
+        )
+        let leader = try simulation.waitForQuiet()
+        var compare = Compare(result: .greater, target: .version, key: [0])
+        compare.rangeEnd = [0]
+        var answers = 0
+        let core = try #require(simulation[leader].core)
+        let range = RequestOp(request: .requestRange(RangeRequest(key: [1], serializable: true)))
+        for _ in 0..<200 {
+            simulation.ask(leader, .txn(TxnRequest(compare: [compare], success: [range]))) { _ in
+                answers += 1
+            }
+        }
+        #expect((1..<2_000).contains(core.keyspace.counts.scannedKeys))
+        #expect(try simulation.run(1_000) { answers == 200 })
+    }
+
     @Test func `a leader leads on and answers puts while it is asked for everything`() throws {
         let count = Self.many
         let simulation = try Simulation(

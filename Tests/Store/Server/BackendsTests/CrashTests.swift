@@ -1,4 +1,5 @@
 import Backends
+import EtcdAPI
 import Basics
 import Dispatch
 import Glibc
@@ -155,6 +156,32 @@ private func lastBatch(_ store: LMDBBackend) -> Int? {
                 store.committed(UInt64(2 * number))
                 #expect(lastBatch(store) == 2 * number)
             }
+        }
+    }
+
+    @Test func `is opened again although a response has rows to fetch`() async throws {
+        let root = try TemporaryDirectory()
+        await #expect(processExitsWith: .success) { [path = root.path as String] in
+            let database = try LMDBDatabase.open("\(path)/db")
+            let keyspace = Keyspace(try LMDBBackend(database))
+            var (ignored, whole, written) = (WireWriter(), WireWriter(), WireWriter())
+            for key in UInt8(1)...4 {
+                let put = PutRequest(key: [key], value: Array(repeating: key, count: 20_000))
+                try keyspace.put(put, header: ResponseHeader(), into: &ignored)
+                if key < 4 { try database.commit(keyspace.store.seal()) }
+            }
+            keyspace.store.committed(3)
+            let all = RangeRequest(key: [0], rangeEnd: [0])
+            try keyspace.range(all, header: ResponseHeader(), into: &whole)
+            let (_, rows) = try keyspace.deferringRows(of: &written) {
+                try keyspace.range(all, header: ResponseHeader(), into: &$0)
+            }
+            try fillMetaPages(of: "\(path)/db")
+            let error = #expect(throws: LMDBError.self) {
+                try database.commit(keyspace.store.seal())
+            }
+            #expect(error?.kind == .noSpace)
+            #expect(rows != nil && DeferredRowsTests.fetch((written.bytes, rows)) == whole.bytes)
         }
     }
 

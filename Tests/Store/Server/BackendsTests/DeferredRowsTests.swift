@@ -6,7 +6,7 @@ import Testing
 
 /// Rows that a response leaves out, and that are fetched after the database has changed.
 @Suite struct DeferredRowsTests {
-    private typealias Chunk = (written: [UInt8], rows: DeferredRows?)
+    typealias Chunk = (written: [UInt8], rows: DeferredRows?)
 
     private static let all = RangeRequest(key: [0], rangeEnd: [0])
 
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    private static func fetch(_ chunk: Chunk) -> [UInt8] {
+    static func fetch(_ chunk: Chunk) -> [UInt8] {
         guard let rows = chunk.rows else { return chunk.written }
         var response = [UInt8](repeating: 0, count: chunk.written.count + rows.byteCount)
         chunk.written.withUnsafeBytes { written in

@@ -181,6 +181,7 @@ extension Keyspace {
         var position = first
         var total = 0
         var visitsLeft = visits
+        defer { self.counts.scannedKeys &+= visits - visitsLeft }
         while position != last {
             let handle = self.index.keys.handle(at: position)
             if self.found.count < limit {
@@ -307,6 +308,7 @@ extension Keyspace {
         for key in self.found {
             let value = self.keyValue(key.state.modified).value
             bytes += value.count
+            self.counts.comparedBytes &+= value.count
             guard bytes <= most.bytes else { return false }
             pairs.append((key, value))
         }

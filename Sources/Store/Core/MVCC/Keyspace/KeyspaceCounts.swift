@@ -2,6 +2,9 @@
 public struct KeyspaceCounts: Sendable {
     /// Ranges answered, those within transactions included.
     public internal(set) var ranges = 0
+    /// The keys that ranges and compares have scanned in one step, and the bytes of the values that reads compared.
+    public internal(set) var scannedKeys = 0
+    public internal(set) var comparedBytes = 0
     public internal(set) var puts = 0
     /// The bytes of the keys and values that were put.
     public internal(set) var putBytes = 0

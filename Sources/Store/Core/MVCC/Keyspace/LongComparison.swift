@@ -29,6 +29,8 @@ extension Keyspace {
             number += 1
             return comparison.results[number - 1]
         }
+        self.counts.scannedKeys &+= limit.keys - budget.keys
+        self.counts.comparedBytes &+= limit.bytes - budget.bytes
         return isDecided ? path : nil
     }
 

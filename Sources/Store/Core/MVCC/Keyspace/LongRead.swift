@@ -8,6 +8,8 @@ public enum LongRead: Sendable {
     case comparison(LongComparison)
     case txn(LongTxn)
 
+    public var isComparing: Bool { if case .comparison = self { true } else { false } }
+
     /// Whether physical compaction at this revision could delete rows that the read still needs.
     public func isTouched(byCompactionAt compacted: Int64) -> Bool {
         switch self {
@@ -84,7 +86,7 @@ extension Keyspace {
             let result = self.measureStep(&range, limit: limit, scratch: &scratch)
             read = .range(range)
             return result
-        case .comparison: preconditionFailure("a response is measured before its first chunk")
+        case .comparison: preconditionFailure("a comparison cannot be measured")
         case .txn(var txn):
             let start = scratch.bytes.count
             defer { scratch.removeAll(from: start) }

@@ -86,6 +86,7 @@ struct LongRanges {
     ) -> Bool {
         var preparing = 0
         let ready = self.ranges.indices.filter { place in
+            if self.ranges[place].range.isComparing { return true }
             guard self.ranges[place].isFlowing else {
                 preparing += 1
                 return preparing <= Self.preparingMax

@@ -116,7 +116,8 @@ extension ReplicaCore {
     /// Whether this flush has spent its response budget, beyond which reads would delay watchers
     /// and peers.
     private var hasAnsweredEnough: Bool {
-        self.answers.bytes.count + self.out.deferredBytes >= 2 * self.options.sliceBytes
+        self.answers.bytes.count + self.out.readWork.bytes >= 2 * self.options.sliceBytes
+            || self.out.readWork.keys >= 16 * self.options.sliceRows
     }
 
     /// Serves a read from the applied state.
@@ -126,6 +127,11 @@ extension ReplicaCore {
             return
         }
         let start = self.answers.bytes.count
+        let before = self.keyspace.counts
+        defer {
+            self.out.readWork.keys += self.keyspace.counts.scannedKeys &- before.scannedKeys
+            self.out.readWork.bytes += self.keyspace.counts.comparedBytes &- before.comparedBytes
+        }
         do throws(EtcdError) {
             switch read.kind {
             case .range(let range):

@@ -20,7 +20,7 @@ extension ReplicaCore {
         let (result, rows) = try self.keyspace.deferringRows(of: &self.answers, body)
         if let rows {
             self.out.deferredRows[token] = rows
-            self.out.deferredBytes += rows.byteCount
+            self.out.readWork.bytes += rows.byteCount
         }
         return result
     }
@@ -32,6 +32,10 @@ extension ReplicaCore {
             self.chores.ranges.waiting.append(read)
         } else {
             self.chores.ranges.begin(token, range)
+            // The server cancels an abandoned read only after its first chunk, and compares write none.
+            if range.isComparing {
+                self.out.replies.append(Reply(token: token, result: .part(0..<0)))
+            }
         }
     }
 

@@ -12,12 +12,23 @@ final class CountedStream: StreamOutlet, StreamHandler {
     /// What came while the handler was not to hear it, with nil for the end of the requests.
     private var held: [ByteBuffer?]?
 
+    private var retainedToken: String?
+
     init(_ member: Member, _ method: Method, _ outlet: any StreamOutlet) {
         self.member = member
         self.method = method.number
         self.began = member.now
         self.outlet = outlet
         member.counts.methods[method.number].started += 1
+    }
+
+    /// Has the member remember the check of the stream's token for as long as the stream is open.
+    func retainToken() {
+        guard self.handler != nil, let verifier = self.member.tokenVerifier,
+            let token = self.context.token
+        else { return }
+        verifier.retain(token)
+        self.retainedToken = token
     }
 
     /// Keeps requests from the handler until `release`.
@@ -50,6 +61,7 @@ final class CountedStream: StreamOutlet, StreamHandler {
         self.member.countEnd(error?.code ?? .ok, self.method, began: self.began)
         self.handler?.closed(error)
         self.handler = nil
+        if let token = self.retainedToken.take() { self.member.tokenVerifier?.release(token) }
     }
 
     // To the port.

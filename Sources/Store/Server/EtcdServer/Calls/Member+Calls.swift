@@ -94,6 +94,8 @@ extension Member {
             let context = outlet.context
             if self.hasUncheckedToken(context) || self.core.isBehind(self.caller(context)) {
                 self.holdUntilCallerIsKnown(stream)
+            } else {
+                stream.retainToken()
             }
         } catch {
             outlet.fail(error)
@@ -105,6 +107,7 @@ extension Member {
         stream.hold()
         self.checkToken(stream.context) { error in
             if let error { return stream.fail(self.status(error)) }
+            stream.retainToken()
             guard self.core.isBehind(self.caller(stream.context)) else { return stream.release() }
             self.ask(.readBarrier) { outcome in
                 guard case .failed(let error) = outcome else { return stream.release() }

@@ -102,7 +102,11 @@ struct Encryption: Sendable {
     }
 
     /// Reads the files, after making those of automatic TLS; nil when the side has no use for them.
-    func context(dataDirectory: String, _ logger: Logger) throws(ProgramError) -> TLSContext? {
+    func context(
+        dataDirectory: String,
+        threads: Int,
+        _ logger: Logger
+    ) throws(ProgramError) -> TLSContext? {
         // Any peer may come to have an https URL.
         guard self.side == .peer || self.urls.contains(where: \.isSecure) else { return nil }
         var settings = self.settings
@@ -114,14 +118,11 @@ struct Encryption: Sendable {
             }
             let side = self.side
             // Each side has its own threads, so that no peer waits behind the clients.
-            let threads = ThreadPool(
-                named: "handshake",
-                count: side == .peer ? 1 : Processors.spare
-            )
+            let pool = ThreadPool(named: "handshake", count: threads)
             return try TLSContext(
                 settings,
                 observer: { logger.tell($0, of: side.rawValue) },
-                handshakeRunner: threads.run
+                handshakeRunner: pool.run(isUrgent:_:)
             )
         } catch {
             throw ProgramError("TLS for \(self.side)s: \(error)")

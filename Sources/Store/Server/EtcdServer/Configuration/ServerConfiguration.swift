@@ -56,6 +56,8 @@ package struct ServerConfiguration: Sendable {
     package var redirectsWithoutLeader: Bool
     /// 0 if the consensus thread serves the clients.
     package var clientThreads: Int
+    /// The size of each pool for handshakes, passwords and tokens.
+    var poolThreads: Int { max(1, self.clientThreads) }
     /// Whether a change of members that could lose the quorum is refused.
     package var checksReconfiguration: Bool
     package var learnersMax: Int

@@ -122,9 +122,13 @@ final class Member {
         self.disk = parts.disk
         self.directory = parts.directory
         self.tickNanoseconds = parts.tickNanoseconds
-        self.passwordWork = PasswordWork(on: loop)
+        self.passwordWork = PasswordWork(threads: parts.configuration.poolThreads, on: loop)
         if case .signed(let signing) = parts.configuration.logins.tokens {
-            self.tokenVerifier = TokenVerifier(try SignedTokens(signing), on: loop)
+            self.tokenVerifier = TokenVerifier(
+                try SignedTokens(signing),
+                threads: parts.configuration.poolThreads,
+                on: loop
+            )
         }
         self.founding = parts.log.lastFounding.map {
             Founding(lastEntry: $0, origin: parts.log.origin)

@@ -25,9 +25,14 @@ final class RunningServer: Sendable {
         let data = configuration.dataDirectory
         configuration.peerTLS = try configuration.peerEncryption.context(
             dataDirectory: data,
+            threads: 1,
             logger
         )
-        self.clientTLS = try configuration.clientEncryption.context(dataDirectory: data, logger)
+        self.clientTLS = try configuration.clientEncryption.context(
+            dataDirectory: data,
+            threads: configuration.poolThreads,
+            logger
+        )
         self.configuration = configuration
         self.logger = logger
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()

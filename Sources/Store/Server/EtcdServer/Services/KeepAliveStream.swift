@@ -36,7 +36,7 @@ final class KeepAliveStream: StreamHandler {
         }
         let number = self.receivedCount
         self.receivedCount += 1
-        if self.unanswered == Self.unansweredMax { self.stream.pauseReading() }
+        if self.unanswered >= Self.unansweredMax { self.stream.pauseReading() }
         self.member.askLeader(.keepAlive(request), by: self.member.caller(self.stream.context)) {
             self.results[number] = $0.mapError(self.member.status)
             while let result = self.results.removeValue(forKey: self.answeredCount) {

@@ -6,6 +6,8 @@ import NIOPosix
 ///
 /// With a count of 0 the consensus thread is the only one (docs/internals/decisions/0018-client-threads.md).
 final class ClientThreads: Sendable {
+    /// The consensus thread cannot keep more busy.
+    private static let defaultMax = 16
     private static let countMax = 64
     /// Three for SwiftNIO's loop and two for its pacer.
     static let descriptorsEach = 5
@@ -22,7 +24,7 @@ final class ClientThreads: Sendable {
     static func count(_ text: String) throws(ProgramError) -> Int {
         // On two processors, waking another thread costs a request more than that thread saves.
         if ["auto", ""].contains(text.lowercased()) {
-            return Processors.usable > 2 ? Processors.spare : 0
+            return Processors.usable > 2 ? min(Processors.usable - 1, Self.defaultMax) : 0
         }
         guard let count = Int(text), (0...Self.countMax).contains(count) else {
             throw ProgramError(

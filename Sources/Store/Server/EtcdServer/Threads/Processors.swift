@@ -9,9 +9,6 @@ package enum Processors {
         try? Files.readText($0)
     }
 
-    /// How many threads of one kind run beside the consensus thread, which could not keep more than 16 busy.
-    static var spare: Int { min(max(1, Self.usable - 1), 16) }
-
     /// The least of the online processors, the affinity and the cgroups' quotas.
     package static func count(online: Int, read: (_ path: String) -> String?) -> Int {
         var limits = [online]

@@ -4,9 +4,17 @@ import Synchronization
 
 /// Threads for computations, which start with their first job.
 final class ThreadPool: Sendable {
+    typealias Job = @Sendable () -> Void
+
+    private struct State {
+        var isStarted = false
+        var urgent = CircularBuffer<Job>()
+        var ordinary = CircularBuffer<Job>()
+    }
+
     private let name: String
     private let pool: NIOThreadPool
-    private let isStarted = Mutex(false)
+    private let state = Mutex(State())
 
     init(named name: String, count: Int) {
         self.name = name
@@ -15,14 +23,17 @@ final class ThreadPool: Sendable {
 
     deinit { self.pool.shutdownGracefully { _ in } }
 
-    func run(_ job: @escaping @Sendable () -> Void) {
-        self.isStarted.withLock { isStarted in
-            if !isStarted { self.pool.start() }
-            isStarted = true
+    /// Urgent jobs start before all others that wait.
+    func run(isUrgent: Bool = false, _ job: @escaping Job) {
+        self.state.withLock { state in
+            if !state.isStarted { self.pool.start() }
+            state.isStarted = true
+            if isUrgent { state.urgent.append(job) } else { state.ordinary.append(job) }
         }
-        self.pool.submit { [name = self.name] _ in
-            ThreadName.set(name)
-            job()
+        self.pool.submit { _ in
+            ThreadName.set(self.name)
+            let next = self.state.withLock { $0.urgent.popFirst() ?? $0.ordinary.removeFirst() }
+            next()
         }
     }
 

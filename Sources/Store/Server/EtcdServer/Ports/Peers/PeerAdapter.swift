@@ -144,8 +144,13 @@ struct PeerAdapter {
         }
         let bytes = ByteBuffer(bytes: asked.encode())
         // Who reaches the peer port could say the same in raft's words; etcd asks for a token here alone.
-        let caller = method === Method.promotion ? self.member.caller(context) : .member
-        self.member.call(method, bytes, context, .other(outlet), ofPeerFor: caller)
+        guard method === Method.promotion else {
+            return self.member.call(method, bytes, context, .other(outlet), ofPeerFor: .member)
+        }
+        self.member.checkToken(context) { [member = self.member] error in
+            if let error { return outlet.finish(.failure(member.status(error))) }
+            member.call(method, bytes, context, .other(outlet), ofPeerFor: member.caller(context))
+        }
     }
 }
 

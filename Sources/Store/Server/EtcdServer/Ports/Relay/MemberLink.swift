@@ -5,7 +5,9 @@ import NIOCore
 final class MemberLink: Sendable {
     let member: NIOLoopBound<Member>
     let clientLoop: any EventLoop
+    /// While it is full, the thread reads no requests.
     let toMember: LoopQueue
+    /// While it is full, unary responses fail. Streams have a `SendWindow` instead.
     let toClient: LoopQueue
 
     /// For the consensus thread.
@@ -14,8 +16,9 @@ final class MemberLink: Sendable {
         self.clientLoop = clientPacer.eventLoop
         self.toMember = LoopQueue(
             from: clientPacer.eventLoop,
-            to: NIOLoopBound(member.pacer, eventLoop: member.loop)
+            to: NIOLoopBound(member.pacer, eventLoop: member.loop),
+            bytesMax: 1 << 20
         )
-        self.toClient = LoopQueue(from: member.loop, to: clientPacer)
+        self.toClient = LoopQueue(from: member.loop, to: clientPacer, bytesMax: 256 << 20)
     }
 }

@@ -56,13 +56,18 @@ extension RelayedCall: CallOutlet {
     }
 
     func succeed(_ response: ResponseBytes) {
-        self.end { self.port.value.succeed(response) }
+        guard !self.link.toClient.isFull else {
+            // As after a lost connection, the client cannot know whether a write took effect.
+            let message = "the response was dropped, because too many others wait to be sent"
+            return self.finish(.failure(GRPCError(code: .unavailable, message: message)))
+        }
+        self.end(bytes: response.count) { self.port.value.succeed(response) }
     }
 
-    private func end(with work: @escaping LoopQueue.Work) {
+    private func end(bytes: Int = 0, with work: @escaping LoopQueue.Work) {
         guard self.isOpen else { return }
         self.state.close()
-        self.link.toClient.send(work)
+        self.link.toClient.send(bytes: bytes, work)
     }
 }
 

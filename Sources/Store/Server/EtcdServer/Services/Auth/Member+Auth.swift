@@ -22,7 +22,7 @@ extension Member {
         return .signed(token, verifier.principal(of: token, at: MonotonicClock.wallSeconds()))
     }
 
-    /// Whether `caller` would have to check a signature, so that `checkToken` must come first.
+    /// Whether `checkToken` must come before `caller`.
     func hasUncheckedToken(_ context: CallContext) -> Bool {
         guard let verifier = self.tokenVerifier, let token = context.token else { return false }
         return !verifier.hasChecked(token)
@@ -88,7 +88,7 @@ extension Member {
         case .signed:
             let principal = Principal(name: name, revision: self.core.accounts.revision)
             let (tokens, now) = (self.tokenVerifier?.tokens, MonotonicClock.wallSeconds())
-            self.passwordWork.runAtOnce {
+            self.passwordWork.runNext {
                 tokens?.token(for: principal, at: now)
             } done: { token in
                 if let token { return answer(token) }
@@ -188,7 +188,7 @@ extension Member {
 }
 
 extension CallContext {
-    fileprivate var token: String? {
+    var token: String? {
         guard !self.metadata.isEmpty else { return nil }
         // etcd's client has the first name, the gateway and peers the second.
         let text = self.metadata.first("token") ?? self.metadata.first("authorization")

@@ -6,14 +6,16 @@ final class PasswordWork {
     private typealias Job = (isWanted: () -> Bool, start: () -> Void, drop: () -> Void)
 
     private let loop: any EventLoop
-    private let threads = ThreadPool(named: "login", count: Processors.spare)
-    private var idleThreads = Processors.spare
+    private let threads: ThreadPool
+    private var idleThreads: Int
     private var waiting = CircularBuffer<Job>()
 
     /// Anybody may ask for a login.
     private static let waitingMax = 1_000
 
-    init(on loop: any EventLoop) {
+    init(threads: Int, on loop: any EventLoop) {
+        self.threads = ThreadPool(named: "login", count: threads)
+        self.idleThreads = threads
         self.loop = loop
     }
 
@@ -32,12 +34,12 @@ final class PasswordWork {
         done: @escaping (Result?) -> Void
     ) {
         guard self.waiting.count < Self.waitingMax else { return done(nil) }
-        self.waiting.append((isWanted, { self.runAtOnce(work, done: done) }, { done(nil) }))
+        self.waiting.append((isWanted, { self.runNext(work, done: done) }, { done(nil) }))
         self.startNext()
     }
 
     /// Skips the queue, for the next step of a job that has had its turn.
-    func runAtOnce<Result: Sendable>(
+    func runNext<Result: Sendable>(
         _ work: @escaping @Sendable () -> Result,
         done: @escaping (Result) -> Void
     ) {

@@ -12,20 +12,23 @@ final class TokenVerifier {
 
     let tokens: SignedTokens
     private let loop: any EventLoop
-    private let threads = ThreadPool(named: "login", count: Processors.spare)
+    private let threads: ThreadPool
     private var valid: [String: SignedTokens.Claims] = [:]
     private var invalid: Set<String> = []
+    /// The tokens of open streams, which are asked about with every message and so must not be forgotten.
+    private var inUse: [String: (claims: SignedTokens.Claims?, streams: Int)] = [:]
     /// The calls that wait for each token, in their order.
     private var waiting: [String: [() -> Void]] = [:]
     private var waitingBytes = 0
 
-    init(_ tokens: SignedTokens, on loop: any EventLoop) {
+    init(_ tokens: SignedTokens, threads: Int, on loop: any EventLoop) {
+        self.threads = ThreadPool(named: "login", count: threads)
         self.tokens = tokens
         self.loop = loop
     }
 
     func hasChecked(_ token: String) -> Bool {
-        self.valid[token] != nil || self.invalid.contains(token)
+        self.valid[token] != nil || self.invalid.contains(token) || self.inUse[token] != nil
     }
 
     /// Calls `done` when `hasChecked` is true; returns false instead if too many calls wait.
@@ -47,12 +50,24 @@ final class TokenVerifier {
         return true
     }
 
-    /// Nil for a token that is invalid or has expired.
+    /// Nil for a token that is invalid, has expired or was not checked.
     func principal(of token: String, at now: Double) -> Principal? {
-        // A stream can outlive the entry of its token.
-        if !self.hasChecked(token) { self.remember(self.tokens.read(token), of: token) }
-        guard let claims = self.valid[token], now < claims.end else { return nil }
+        guard let claims = self.claims(of: token), now < claims.end else { return nil }
         return claims.principal
+    }
+
+    /// Keeps the result for a token that `hasChecked`, until `release`.
+    func retain(_ token: String) {
+        self.inUse[token] = (self.claims(of: token), (self.inUse[token]?.streams ?? 0) + 1)
+    }
+
+    func release(_ token: String) {
+        self.inUse[token]?.streams -= 1
+        if self.inUse[token]?.streams == 0 { self.inUse[token] = nil }
+    }
+
+    private func claims(of token: String) -> SignedTokens.Claims? {
+        self.valid[token] ?? self.inUse[token]?.claims
     }
 
     private func remember(_ claims: SignedTokens.Claims?, of token: String) {
