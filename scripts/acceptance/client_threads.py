@@ -232,7 +232,7 @@ def main() -> int:
         parser.error(f"unknown check {unknown[0]}; the checks are {', '.join(CHECKS)}")
     if options.rounds < 4 or options.keys < 100:
         parser.error("--rounds must be at least 4, and --keys at least 100")
-    os.environ["TERN_CLIENT_THREADS"] = str(CLIENT_THREADS)
+    os.environ["ETCD_CLIENT_THREADS"] = str(CLIENT_THREADS)
     sys.setswitchinterval(0.0005)  # Or the threads that check rows starve the writer.
     _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))

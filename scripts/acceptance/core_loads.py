@@ -18,7 +18,7 @@ from process_threads import Thread, cpu_clock, threads
 from store_loads import FIRST_LARGE_KEY, WORKING_SET, bench, generator
 from wire_encoding import message
 
-DIVISIBLE = ("client-", "reader-", "login")
+DIVISIBLE = ("client-", "handshake", "login")
 # Of reads, puts and events. Lists and pages have values of 2 KiB.
 VALUE_BYTES = 1024
 # The kind and the clients of each load. Puts come last, because their work outlasts them.
