@@ -3,7 +3,7 @@
 
 A code block after "Save this as `NAME`:" is a file. Any other `sh` block is executed. Each command must succeed,
 unless its comment says "exits with STATUS". The lines of a `text` block must appear, in order, in the output of the
-commands before it. Numbers, times and spacing may differ, and "…" stands for any text.
+commands before it. Numbers, times, spacing and the name of an elected leader may differ, and "…" stands for any text.
 """
 import argparse
 import dataclasses
@@ -19,7 +19,8 @@ import tempfile
 BLOCK = re.compile(r"(?:Save this as `([^`]+)`:\n\n)?^```(\w*)\n(.*?)^```", re.MULTILINE | re.DOTALL)
 TIME = r"[\d.]+ [mµ]?s\b"
 FIGURE = re.compile(rf"\b(?:{TIME}(?: to {TIME})?|\d[\d,]*)")
-SECONDS_MAX = 600
+LEADER = re.compile(r"\bn\d+ leads\b")
+SECONDS_MAX = 1200
 
 
 @dataclasses.dataclass
@@ -45,7 +46,7 @@ def read_steps(page: pathlib.Path) -> list[Step]:
 
 
 def without_figures(line: str) -> str:
-    return FIGURE.sub("N", " ".join(line.split()))
+    return FIGURE.sub("N", LEADER.sub("N leads", " ".join(line.split())))
 
 
 def first_missing(expected: list[str], output: str) -> str | None:
@@ -61,6 +62,8 @@ def first_missing(expected: list[str], output: str) -> str | None:
 
 def follow(steps: list[Step], programs: pathlib.Path, home: pathlib.Path) -> None:
     variables = {"PATH": f"{programs}:{os.environ['PATH']}:{home}/bin", "HOME": str(home), "LC_ALL": "C.UTF-8"}
+    # The lab finds the releases of etcd in the cache of the real home.
+    variables["XDG_CACHE_HOME"] = os.environ.get("XDG_CACHE_HOME") or str(pathlib.Path.home() / ".cache")
     (home / "bin").mkdir()
     (home / "work").mkdir()
     # Debian's redis-server is a link to this program of redis-tools, a package that starts no service.
@@ -90,6 +93,8 @@ def main() -> None:
         if not path.is_file():
             parser.error(f"{path} is no file")
     steps = read_steps(arguments.page)
+    if any("tern units install" in step.script for step in steps) and not pathlib.Path("/run/with-systemd").is_dir():
+        parser.error(f"{arguments.page} installs units; run this under scripts/with-systemd")
     with tempfile.TemporaryDirectory() as home:
         follow(steps, arguments.programs.resolve(), pathlib.Path(home))
     print(f"tutorial: all {len(steps)} steps of {arguments.page} went as printed")
