@@ -71,7 +71,7 @@ struct RowFinder: ~Copyable {
             // The row is absent, unless damage has hidden it.
             key = sought
             guard self.format.seek(self.cursor, &key, &block) == 0 else { return nil }
-            let verified = RevisionBlock(self.format.value(of: block, key: key))
+            var verified = RevisionBlock(self.format.value(of: block, key: key))
             // A damaged branch has led the first search to another leaf.
             if verified.record(of: name) != nil { stopMember(RowFormat.disorder) }
             return nil

@@ -6,11 +6,9 @@ public struct DeferredRows: Sendable {
     fileprivate static let bytesMin = 16 << 10
 
     fileprivate let source: any CommittedRevisions
-    /// A copy of `source.end`, which is compared with every row.
-    fileprivate let end: Int64
     /// In the order of the response.
-    fileprivate var rows: [DeferredRow] = []
-    public fileprivate(set) var byteCount = 0
+    fileprivate let rows: [DeferredRow]
+    public let byteCount: Int
 
     /// Fills `response` with the bytes that were `written` and, between them, the rows.
     public func complete(
@@ -40,6 +38,32 @@ public struct DeferredRows: Sendable {
     }
 }
 
+/// The rows that the response being written lacks so far.
+struct RowDeferral {
+    /// The writer's offset of the response; nil if its caller needs all rows.
+    var start: Int?
+    var source: (any CommittedRevisions)?
+    /// Rows below this revision are left out, so none while there is no source.
+    var end: Int64 = 0
+    var rows: [DeferredRow] = []
+    var byteCount = 0
+
+    /// Appends a key to a RangeResponse without its row; false if the row has to be read now.
+    mutating func leaveOut(_ state: KeyState, of writer: inout WireWriter) -> Bool {
+        guard state.modified.main < self.end, state.rowBytes > 0, let start = self.start else {
+            return false
+        }
+        writer.tag(2, .lengthDelimited)
+        writer.varint(UInt64(state.rowBytes))
+        let offset = writer.bytes.count - start + self.byteCount
+        self.rows.append(
+            DeferredRow(revision: state.modified, offset: offset, count: Int(state.rowBytes))
+        )
+        self.byteCount += Int(state.rowBytes)
+        return true
+    }
+}
+
 extension Keyspace {
     /// Lets `body`, which serves a range or a step of a long read, leave committed rows out of `writer`.
     ///
@@ -48,37 +72,28 @@ extension Keyspace {
         of writer: inout WireWriter,
         _ body: (inout WireWriter) throws(Failure) -> Result
     ) throws(Failure) -> (result: Result, rows: DeferredRows?) {
-        self.deferralStart = writer.bytes.count
-        defer { (self.deferralStart, self.deferredRows) = (nil, nil) }
+        self.deferral.start = writer.bytes.count
+        defer { self.deferral = RowDeferral() }
         let result = try body(&writer)
-        return (result, self.deferredBytes > 0 ? self.deferredRows : nil)
+        guard self.deferral.byteCount > 0, let source = self.deferral.source else {
+            return (result, nil)
+        }
+        return (
+            result,
+            DeferredRows(
+                source: source,
+                rows: self.deferral.rows,
+                byteCount: self.deferral.byteCount
+            )
+        )
     }
-
-    var deferredBytes: Int { self.deferredRows?.byteCount ?? 0 }
 
     /// Opens a view for the rows that follow, if the caller allows it and they have enough bytes.
     func beginDeferring(bytes: Int) {
-        guard bytes >= DeferredRows.bytesMin, self.deferralStart != nil, self.deferredRows == nil
+        guard bytes >= DeferredRows.bytesMin, self.deferral.start != nil,
+            self.deferral.source == nil,
+            let source = self.store.committedRevisions()
         else { return }
-        self.deferredRows = self.store.committedRevisions().map {
-            DeferredRows(source: $0, end: $0.end)
-        }
-    }
-
-    /// Appends a key to a RangeResponse without its row; false if the row has to be read now.
-    func deferRow(of state: KeyState, in writer: inout WireWriter) -> Bool {
-        guard let start = self.deferralStart, let end = self.deferredRows?.end,
-            state.modified.main < end, state.rowBytes > 0
-        else { return false }
-        writer.tag(2, .lengthDelimited)
-        writer.varint(UInt64(state.rowBytes))
-        let row = DeferredRow(
-            revision: state.modified,
-            offset: writer.bytes.count - start + self.deferredBytes,
-            count: Int(state.rowBytes)
-        )
-        self.deferredRows?.rows.append(row)
-        self.deferredRows?.byteCount += row.count
-        return true
+        (self.deferral.source, self.deferral.end) = (source, source.end)
     }
 }

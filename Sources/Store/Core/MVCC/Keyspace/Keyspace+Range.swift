@@ -40,7 +40,7 @@ extension Keyspace {
         let start = writer.bytes.count
         if self.answer(request, at: revision, header, limit, into: &writer) { return nil }
         writer.removeAll(from: start)
-        self.deferredRows = nil
+        self.deferral = RowDeferral()
         return self.longRange(request, at: revision, current: self.revisionInTransaction, header)
     }
 
@@ -132,7 +132,9 @@ extension Keyspace {
         }
         let start = writer.bytes.count
         for key in self.found {
-            guard writer.bytes.count - start + self.deferredBytes <= bytesMax else { return false }
+            guard writer.bytes.count - start + self.deferral.byteCount <= bytesMax else {
+                return false
+            }
             self.splice(key, keysOnly, into: &writer)
         }
         return true

@@ -15,7 +15,7 @@ extension Keyspace {
     func splice(_ key: FoundKey, _ keyOnly: Bool, into writer: inout WireWriter) {
         let state = key.state
         guard keyOnly else {
-            let isDeferred = self.deferRow(of: state, in: &writer)
+            let isDeferred = self.deferral.leaveOut(state, of: &writer)
             if !isDeferred { self.splice(state.modified, 2, into: &writer) }
             return
         }
@@ -33,7 +33,7 @@ extension Keyspace {
 
     /// Appends the rows of several keys to a RangeResponse, with one read of the backend.
     func splice(_ keys: [FoundKey], _ keysOnly: Bool, into writer: inout WireWriter) {
-        guard keys.count > 1, !keysOnly, self.deferredRows == nil else {
+        guard keys.count > 1, !keysOnly, self.deferral.source == nil else {
             for key in keys { self.splice(key, keysOnly, into: &writer) }
             return
         }

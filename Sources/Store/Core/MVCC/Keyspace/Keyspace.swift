@@ -45,9 +45,7 @@ public final class Keyspace<Store: Backend> {
     var row = WireWriter()
     /// A scratch buffer for the keys that a range matches.
     var found: [FoundKey] = []
-    /// Within `deferringRows`, the writer's offset of the response, and the rows that it lacks so far.
-    var deferralStart: Int?
-    var deferredRows: DeferredRows?
+    var deferral = RowDeferral()
     /// The cached key counts of paginated ranges, oldest first.
     var pageCounts: [PageCount] = []
 

@@ -36,6 +36,11 @@ public struct LongRange: Sendable {
     /// The total number of keys in the range, if it is known without a scan.
     let knownCount: Int?
 
+    /// Whether the response is in ascending key order, and so needs no sorting.
+    let isInOrder: Bool
+    /// How many matching keys to collect: all, or one more than the limit in order to set `more`.
+    let wanted: Int
+
     /// The key at which the index scan resumes; nil once it has finished.
     var next: [UInt8]?
     var hasHeader = false
@@ -80,25 +85,21 @@ public struct LongRange: Sendable {
         self.current = current
         self.knownCount = count
         self.next = request.key
+        self.isInOrder = Self.isInKeyOrder(request)
+        let limit = request.keyLimit
+        self.wanted = request.mustSeeAll || limit == Int.max ? Int.max : limit + 1
     }
 
     /// Whether physical compaction at this revision could delete rows that the range still needs.
     public func isTouched(byCompactionAt compacted: Int64) -> Bool { self.revision < compacted }
 
-    /// Whether the response is in ascending key order, and so needs no sorting.
-    var isInOrder: Bool {
-        guard let order = self.request.effectiveOrder else { return true }
-        switch self.request.sortTarget {
+    private static func isInKeyOrder(_ request: RangeRequest) -> Bool {
+        guard let order = request.effectiveOrder else { return true }
+        switch request.sortTarget {
         case .key: return order == .ascend
         case .value: return false
-        default: return self.request.sortTarget.number == nil
+        default: return request.sortTarget.number == nil
         }
-    }
-
-    /// How many matching keys to collect: all, or one more than the limit in order to set `more`.
-    var wanted: Int {
-        let limit = self.request.keyLimit
-        return self.request.mustSeeAll || limit == Int.max ? Int.max : limit + 1
     }
 
     /// The bytes outside the writer that count against a step's limit.
@@ -201,7 +202,7 @@ extension Keyspace {
         while position != last {
             if range.knowsEnough { return true }
             let handle = self.index.keys.handle(at: position)
-            let bytes = writer.bytes.count - start + self.deferredBytes + range.unwrittenBytes
+            let bytes = writer.bytes.count - start + self.deferral.byteCount + range.unwrittenBytes
             guard keysLeft > 0, bytes < limit.bytes else {
                 range.next = self.index.keys.key(handle)
                 return false
@@ -244,7 +245,7 @@ extension Keyspace {
     ) -> Bool {
         var keysLeft = limit.keys
         while range.answered < range.request.keyLimit, let run = range.heap.first {
-            let bytes = writer.bytes.count - start + self.deferredBytes + range.unwrittenBytes
+            let bytes = writer.bytes.count - start + self.deferral.byteCount + range.unwrittenBytes
             guard keysLeft > 0, bytes < limit.bytes else { return false }
             keysLeft -= 1
             let key = range.found[range.runs[run].keys.lowerBound]

@@ -76,7 +76,7 @@ extension ReplicaCore {
         }
         // Stream in smaller chunks: any number of responses may be streaming, each with a chunk in
         // memory.
-        if answer.isFlowing { slice.bytes = max(1, slice.bytes / 4) }
+        if answer.isFlowing { slice.bytes = max(1, slice.bytes / 8 * 3) }
         do throws(EtcdError) {
             let isDone = try self.deferringRows(of: answer.token) { writer throws(EtcdError) in
                 try self.keyspace.readStep(&answer.range, limit: slice, into: &writer)

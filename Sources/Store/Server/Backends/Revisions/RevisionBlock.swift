@@ -86,6 +86,8 @@ struct RevisionBlock {
 
     private let bytes: UnsafeBufferPointer<UInt8>
     let count: Int
+    /// The row behind the last one that was found, which a read in revision order often wants next.
+    private var next: Int?
 
     /// Takes a block that may be unverified; a layout that exceeds its bytes stops the member.
     init(_ bytes: UnsafeBufferPointer<UInt8>) {
@@ -121,13 +123,19 @@ struct RevisionBlock {
     }
 
     /// The verified record of a key; nil if the block does not show the key.
-    func record(of key: Span<UInt8>) -> UnsafeBufferPointer<UInt8>? {
-        let index = self.lowerBound(key)
+    mutating func record(of key: Span<UInt8>) -> UnsafeBufferPointer<UInt8>? {
+        if let next = self.next, let record = self.record(of: key, at: next) { return record }
+        return self.record(of: key, at: self.lowerBound(key))
+    }
+
+    private mutating func record(of key: Span<UInt8>, at index: Int) -> UnsafeBufferPointer<UInt8>?
+    {
         guard index < self.count else { return nil }
         let row = self[index]
         let found = row.key
         guard ByteOrder.compare(found.span, key) == 0 else { return nil }
         guard row.isIntact else { stopMember(RowFormat.mismatch) }
+        self.next = index + 1
         return row.record
     }
 }
