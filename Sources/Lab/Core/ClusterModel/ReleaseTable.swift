@@ -78,7 +78,13 @@ package enum ReleaseTable {
         title: "entries are applied twice after a crash around a defragmentation",
         fixes: [0, 6]
     )
+    private static let leftoverOfDefragmentation = Bug(
+        issue: 11613,
+        title: "deleted data returns after a crash during a defragmentation",
+        fixes: [4, 0]
+    )
     package static let dataBugs = [
+        Self.leftoverOfDefragmentation,
         Self.divergenceAfterCrash, Self.lossOnSingleMember, Self.repeatedApply,
     ]
 

@@ -84,7 +84,9 @@ extension RunReport {
             .compactMap(\.self).filter { !omitsFailures || $0.id != self.failures?.id }
     }
 
-    private var findingsSection: Section? { Section("findings", "Findings", .list(self.findings)) }
+    private var findingsSection: Section? {
+        Section("findings", "Observations", .list(self.findings))
+    }
 
     /// The doubts that the headline does not state.
     private var doubtsSection: Section? {
