@@ -67,7 +67,7 @@ import Testing
             (["livenessCheck": "local-read"], []),
             (["startupCheck": "/health"], [.startupProbe]), (["startupCheck": "/readyz"], []),
             (["release": "3.5.5"], [.release]), (["release": "3.5.6"], []),
-            (["release": "3.4.20"], []),
+            (["release": "3.4.3"], [.release]), (["release": "3.4.20"], []),
             (["startupCheck": "health", "release": "3.5.16"], [.startupProbe]),
             (["startupCheck": "health", "release": "3.4.23"], []),
             (["autoCompaction": "no", "servesKubernetes": "no"], [.compaction]),
