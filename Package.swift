@@ -303,7 +303,8 @@ let package = Package(
             "Lab/Runner/RunSets",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Experiments",
-                "Faults", "Histories", "LabEvents", "Launchers", "Platform", "Reports", "Runs",
+                "Faults", "Histories", "LabEvents", "LabPlatform", "Launchers", "Platform",
+                "Reports", "Runs",
                 "Supervision", "TerminalText", "Timelines", "Verdicts", "Workloads", "YAMLFiles",
             ]
         ),

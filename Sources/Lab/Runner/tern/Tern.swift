@@ -35,7 +35,8 @@ struct Tern: AsyncParsableCommand {
     ]
 
     private static let experimentCommands: [any ParsableCommand.Type] = [
-        RunCommand.self, ExperimentsCommand.self, ExploreCommand.self, CompareCommand.self,
+        RunCommand.self, ExperimentsCommand.self, ExploreCommand.self, MergeCommand.self,
+        CompareCommand.self,
         ReplayCommand.self,
         ShrinkCommand.self,
         ListCommand.self, ReportCommand.self, CheckCommand.self, SimCommand.self,

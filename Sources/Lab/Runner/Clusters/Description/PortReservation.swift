@@ -28,7 +28,7 @@ package final class PortReservation: Sendable {
         let length = (count + Self.blockPorts - 1) / Self.blockPorts
         precondition((1...10).contains(length), "\(count) ports are not between 1 and 400")
         let directory = try Self.lockDirectory(operation)
-        let start = Int(Self.hash(key) % UInt64(Self.blocks))
+        let start = Int(key.stableHash % UInt64(Self.blocks))
         for offset in 0..<Self.blocks {
             let block = (start + offset) % Self.blocks
             guard block + length <= Self.blocks else { continue }
@@ -53,11 +53,6 @@ package final class PortReservation: Sendable {
     /// Descriptors for a child to inherit, which then goes on holding the ports after this process.
     package func share() -> [Int32] {
         self.locks.map { $0.share() }
-    }
-
-    /// FNV-1a: the same name prefers the same ports in every process.
-    private static func hash(_ key: String) -> UInt64 {
-        key.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x0000_0100_0000_01B3 }
     }
 
     /// One directory for all processes of this user, whatever their environment says.

@@ -75,6 +75,8 @@ package struct RunSample: Sendable, Codable {
     package var directory: String?
     /// The number of its directory in a search, whose runs end in any order.
     package var number: Int?
+    /// The seed from which a search drew it.
+    package var seed: UInt64?
     /// The settings that distinguish its variant, each as `KEY=VALUE`.
     package var variant: [String] = []
     package var verdict: RunStatus

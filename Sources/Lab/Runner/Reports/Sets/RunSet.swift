@@ -1,6 +1,6 @@
 import Faults
 import Foundation
-import Histories
+package import Histories
 package import Verdicts
 
 /// Several runs that are reported together.
@@ -27,7 +27,14 @@ package struct RunSet: Sendable, Codable {
     /// The distinct findings of `tern explore`; nil for any other set.
     package var findings: [SearchFinding]?
     /// The number of faults of each kind that took effect in a search; nil for other sets and older files.
-    private(set) var faultCounts: [String: Int]?
+    package var faultCounts: [String: Int]?
+    /// Nil for other sets, merged searches and older files.
+    package var search: SearchRecord?
+    /// The numbers of the shards that a merged search lacks, and of those that did not run all their seeds.
+    package var missingShards: [Int]?
+    package var unfinishedShards: [Int]?
+    /// The worst verdict of the searches in a comparison, whose findings its runs may not show.
+    package var searchVerdict: RunStatus?
     /// In the order in which they ran.
     package var runs: [RunSample] = []
 
@@ -86,7 +93,7 @@ package struct RunSet: Sendable, Codable {
     }
 
     private var isValid: Bool {
-        self.version == Self.currentVersion
+        self.version == Self.currentVersion && self.search?.isValid != false
             && self.limits.allSatisfy { (1...99).contains($0.percent) }
             && self.runs.allSatisfy {
                 $0.faults.allSatisfy {

@@ -16,6 +16,10 @@ package struct SearchFinding: Sendable, Codable {
     package var directory: String
     /// The size of its shrunk experiment; nil if no smaller one had the symptom.
     package var shrunkTo: String?
+    /// The faults, clients and nanoseconds of load of its `experiment.yaml`, by which a merge finds the smallest.
+    package var size: [Int64]?
+    /// Whether shrinking has ended without an interruption.
+    package var isShrunk: Bool?
     package var replays = 0
     package var reproduced = 0
 

@@ -42,9 +42,26 @@ struct SearchReport: SetResult {
         let tally =
             self.set.tally
             + (hasOnlyAuditFindings ? " A finding of the audit changes no run's verdict." : "")
-        return [found] + (self.set.planned > self.set.runs.count ? ["It is unfinished."] : []) + [
-            tally
-        ] + (damaged == 0 ? [] : [ignored])
+        return [found] + self.gaps + [tally] + (damaged == 0 ? [] : [ignored])
+    }
+
+    /// The parts of the search that the verdict does not cover.
+    private var gaps: [String] {
+        func sentence(_ shards: [Int]?, _ state: String) -> String? {
+            guard let shards, !shards.isEmpty else { return nil }
+            let rest = shards.count > 20 ? " and \(shards.count - 20) more" : ""
+            let list = shards.prefix(20).map(String.init).joined(separator: ", ") + rest
+            return shards.count == 1 ? "Shard \(list) is \(state)." : "Shards \(list) are \(state)."
+        }
+        var sentences = [
+            sentence(self.set.missingShards, "missing"),
+            sentence(self.set.unfinishedShards, "unfinished"),
+        ]
+        if let shard = self.set.search?.shard, shard != .whole {
+            sentences.append("This is shard \(shard) only.")
+        }
+        if self.set.planned > self.set.runs.count { sentences.append("It is unfinished.") }
+        return sentences.compactMap(\.self)
     }
 
     var table: [String] { [] }

@@ -203,7 +203,8 @@ package struct SetReport: SetResult {
     }
 
     package var status: RunStatus {
-        let all = self.set.runs.map(\.verdict) + self.variants.flatMap(\.expectations).map(\.status)
+        let limits = self.variants.flatMap(\.expectations).map(\.status)
+        let all = self.set.runs.map(\.verdict) + limits + [self.set.searchVerdict ?? .holds]
         return all.reduce(self.set.isComplete ? .holds : .inconclusive) { $0.combined(with: $1) }
     }
 
@@ -229,6 +230,11 @@ package struct SetReport: SetResult {
                     "Shrinking tried smaller experiments in \(total), of which \(count) still had the violation \(kind)."
             }
             sentences.append("The violation \(kind) returned in \(count) of \(total).")
+        }
+        if let verdict = self.set.searchVerdict, verdict != .holds {
+            sentences.append(
+                "A search among the sets was \(verdict.word); see its own report, or use tern merge for shards."
+            )
         }
         if self.set.planned > runs.count {
             sentences.append(

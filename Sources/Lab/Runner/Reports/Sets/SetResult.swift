@@ -47,7 +47,10 @@ extension RunSet {
         return examples + (self.caveats ?? []).map(\.sentence)
     }
 
-    var isComplete: Bool { self.runs.count >= max(1, self.planned) }
+    package var isComplete: Bool {
+        let lackingShards = (self.missingShards ?? []) + (self.unfinishedShards ?? [])
+        return self.runs.count >= max(1, self.planned) && lackingShards.isEmpty
+    }
 
     /// The verdict and the remarks of the first runs that did not hold or have remarks.
     var notableRuns: [[String]] {

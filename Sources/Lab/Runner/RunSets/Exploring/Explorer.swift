@@ -14,14 +14,16 @@ import Verdicts
 /// Runs the experiments of consecutive seeds, and groups their violations by symptom.
 package struct Explorer: Sendable {
     package struct Limits: Sendable {
-        package var seeds: ClosedRange<UInt64>
+        /// Nil for no end, from a random seed or that of the resumed search.
+        package var seeds: ClosedRange<UInt64>?
+        package var shard = SearchRecord.Shard.whole
         /// The time after which no run starts, and the time to shrink each finding, in nanoseconds.
         package var time: Int64?
         package var shrinkTime: Int64 = 0
         package var jobs = 1
         package var replays = 0
 
-        package init(seeds: ClosedRange<UInt64>) { self.seeds = seeds }
+        package init(seeds: ClosedRange<UInt64>?) { self.seeds = seeds }
     }
 
     private struct Result: Sendable {
@@ -35,20 +37,44 @@ package struct Explorer: Sendable {
     /// The files of this many inconclusive runs are kept, and of this many runs of each finding.
     private static let keptRuns = (inconclusive: 10, violated: 3)
 
-    package let directory: RunDirectory
+    /// The reports grow with the search, so after writing them it runs this many times as long without.
+    private static let reportPause: Int64 = 20
+
+    package var directory: RunDirectory { self.folder.directory }
+    private let folder: SearchFolder
+    private let record: SearchRecord
+    private let seeds: ClosedRange<UInt64>
     private let space: SearchSpace
     private let limits: Limits
     private let printer = ProgressPrinter()
 
-    package init(_ space: SearchSpace, _ limits: Limits, out: String?) throws {
+    package init(_ space: SearchSpace, _ limits: Limits, out: String?, resumes: Bool = false) throws
+    {
         self.space = space
         self.limits = limits
-        self.directory = try RunDirectory.create(told: out, name: "explore")
+        self.folder = try SearchFolder(out: out, resumes: resumes)
+        let first = self.folder.earlier?.search?.firstSeed ?? UInt64.random(in: 1...999_999) * 1_000
+        self.seeds = limits.seeds ?? first ... .max
+        var settings = try space.settingsByName()
+        if self.seeds.upperBound < .max { settings["last seed"] = "\(self.seeds.upperBound)" }
+        self.record = SearchRecord(
+            settings: settings,
+            firstSeed: self.seeds.lowerBound,
+            shard: limits.shard
+        )
+        try self.folder.check(self.record)
     }
 
-    /// Updates the reports after each run; cancelling the task returns the results so far.
+    /// Updates the reports as it goes; cancelling the task returns the results so far.
     package func run() async throws -> any SetResult {
-        var set = try await self.search()
+        var set = self.folder.earlier ?? self.emptySet()
+        try set.report.write(to: self.directory)
+        self.announce(after: set.runs.count)
+        do { try await self.search(&set) } catch {
+            _ = try? set.report.write(to: self.directory)
+            throw error
+        }
+        try set.report.write(to: self.directory)
         for (index, finding) in (set.findings ?? []).enumerated() {
             let folder = FindingFolder(finding, in: self.directory)
             do {
@@ -63,14 +89,14 @@ package struct Explorer: Sendable {
         return try set.report.write(to: self.directory)
     }
 
-    private func search() async throws -> RunSet {
-        let clock = RunClock()
+    private func emptySet() -> RunSet {
         var set = RunSet(
             experiment: "explore",
-            reproduce: self.command(until: self.limits.seeds.lowerBound),
+            reproduce: self.command(until: self.seeds.lowerBound),
             planned: 1
         )
         set.findings = []
+        set.search = self.record
         set.environment = self.space.environment
         set.caveats = self.space.promises.map {
             $0.isolation == nil ? [.uncheckedFailover] : [.uncheckedIsolation, .uncheckedFailover]
@@ -80,67 +106,82 @@ package struct Explorer: Sendable {
                 "Findings refer to your cluster file, and contain its flags and variables; check them before you share them."
             ]
         }
+        return set
+    }
+
+    private func announce(after finishedRuns: Int) {
         self.printer.say(
-            "search \(self.directory.id) on \(self.space.storeName): first seed \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
+            "search \(self.directory.id) on \(self.space.storeName): first seed \(self.seeds.lowerBound), \(self.limits.jobs) at a time"
         )
+        if self.folder.earlier != nil {
+            self.printer.say("resuming after \(Figures.quantity(finishedRuns, "run"))")
+        }
         if self.limits.shrinkTime > 0 || self.limits.replays > 0 {
             self.printer.say(
                 "each finding then takes up to \(SpanText.print(self.limits.shrinkTime)) of shrinking and \(Figures.quantity(self.limits.replays, "replay"))"
             )
         }
+    }
+
+    private func search(_ set: inout RunSet) async throws {
+        let (clock, earlierTime) = (RunClock(), set.search?.elapsed ?? 0)
+        var queue = SeedQueue(self.seeds, of: self.limits.shard, continuing: set)
+        var (failures, nextReport) = (0, Int64(0))
         try await withThrowingTaskGroup(of: Result?.self) { group in
-            var (started, hasGivenUp) = (0, false)
             func start() {
-                let seed = self.limits.seeds.lowerBound + UInt64(started)
-                guard self.limits.seeds.contains(seed), clock.now < self.limits.time ?? .max,
-                    started < SetRunner.runsMax, !hasGivenUp
-                else { return }
-                started += 1
-                set.reproduce = self.command(until: seed)
-                _ = group.addTaskUnlessCancelled { [started] in
-                    try await self.run(seed: seed, number: started)
-                }
+                let hasTime = earlierTime + clock.now < self.limits.time ?? .max
+                guard let (seed, number) = queue.take(hasTime: hasTime) else { return }
+                // A seed that is planned and not run leaves the search unfinished.
+                (set.planned, set.reproduce) = (queue.planned, self.command(until: queue.lastSeed))
+                guard failures < SetRunner.failuresMax else { return }
+                _ = group.addTaskUnlessCancelled { try await self.run(seed: seed, number: number) }
             }
             for _ in 0..<self.limits.jobs { start() }
             for try await case let result? in group {
-                try self.add(result, to: &set, at: clock.now)
-                let isFailing =
-                    set.runs.suffix(SetRunner.failuresMax).count(where: \.experiment.isEmpty)
-                    == SetRunner.failuresMax
-                if isFailing, !hasGivenUp {
-                    hasGivenUp = true
-                    set.notes.append(
-                        "The search ended after \(SetRunner.failuresMax) runs in a row had failed."
-                    )
+                let (time, findings) = (earlierTime + clock.now, set.findings?.count)
+                try self.add(result, to: &set, at: time)
+                set.search?.elapsed = time
+                if failures < SetRunner.failuresMax {
+                    failures = result.sample.experiment.isEmpty ? failures + 1 : 0
+                    if failures == SetRunner.failuresMax {
+                        set.notes.append(
+                            "The search ended after \(failures) runs in a row had failed."
+                        )
+                    }
                 }
                 start()
-                set.planned = started
-                try set.report.write(to: self.directory)
-                let left =
-                    self.limits.time.map { " | \(SetRunner.text(ofTimeLeft: $0 - clock.now)) left" }
-                    ?? ""
-                self.printer.say(
-                    "seed \(result.seed): \(result.symptoms.first.map { ($0.issue == nil ? "" : "like ") + $0.name } ?? result.sample.verdict.rawValue) | \(Figures.quantity(set.findings?.count ?? 0, "finding"))\(left)"
-                )
-                if isFailing, set.findings?.isEmpty == true {
+                if clock.now >= nextReport || set.findings?.count != findings {
+                    let began = clock.now
+                    try set.report.write(to: self.directory)
+                    nextReport = clock.now + Self.reportPause * (clock.now - began)
+                }
+                self.printProgress(result, findings: set.findings?.count ?? 0, at: time)
+                if failures == SetRunner.failuresMax, set.findings?.isEmpty == true {
                     throw SetRunner.failure(
-                        of: "\(SetRunner.failuresMax) runs in a row",
+                        of: "\(failures) runs in a row",
                         result.sample,
                         in: self.directory
                     )
                 }
             }
         }
-        return set
+    }
+
+    private func printProgress(_ result: Result, findings: Int, at time: Int64) {
+        let symptom = result.symptoms.first.map { ($0.issue == nil ? "" : "like ") + $0.name }
+        let left = self.limits.time.map { " | \(SetRunner.text(ofTimeLeft: $0 - time)) left" } ?? ""
+        self.printer.say(
+            "seed \(result.seed): \(symptom ?? result.sample.verdict.rawValue) | \(Figures.quantity(findings, "finding"))\(left)"
+        )
     }
 
     private func command(until last: UInt64) -> String {
-        (self.space.environment ?? "")
-            + ShellWord.line(
-                ["tern", "explore"] + self.space.arguments + [
-                    "--seeds", "\(self.limits.seeds.lowerBound)..\(last)",
-                ]
-            )
+        var words =
+            ["tern", "explore"] + self.space.arguments + [
+                "--seeds", "\(self.seeds.lowerBound)..\(last)",
+            ]
+        if self.limits.shard != .whole { words += ["--shard", "\(self.limits.shard)"] }
+        return (self.space.environment ?? "") + ShellWord.line(words)
     }
 
     /// Nil if the task is cancelled.
@@ -152,6 +193,8 @@ package struct Explorer: Sendable {
         )
         var child = ChildRun(RunPlan.Options(argument: file), number: number, in: self.directory)
         child.seeksSymptoms = true
+        // An earlier attempt may have been killed during this run.
+        try child.deleteFiles()
         let limit = try child.options.hangLimit()
         let finished = try await child.run(within: limit)
         guard finished != nil || !Task.isCancelled else { return nil }
@@ -160,7 +203,7 @@ package struct Explorer: Sendable {
             ?? RunSample(
                 failure: "it took more than \(SpanText.print(limit))"
             )
-        sample.number = number
+        (sample.number, sample.seed) = (number, seed)
         if finished == nil { sample.isOverdue = true }
         if sample.directory == nil { sample.sentence += " (seed \(seed))" }
         try FindingFolder.deleteData(ofRun: child.path)
@@ -201,7 +244,7 @@ package struct Explorer: Sendable {
                     symptom: symptom.name,
                     sentence: symptom.sentence,
                     foundAfter: time,
-                    directory: "findings/\(index + 1)-\(symptom.slug)"
+                    directory: Symptom.folder(for: symptom.name, number: index + 1)
                 )
                 (finding.issue, finding.issueTitle) = (symptom.issue?.number, symptom.issue?.title)
                 findings.append(finding)
@@ -211,6 +254,8 @@ package struct Explorer: Sendable {
             if isNewKind { findings[index].kinds.append(symptom.kind) }
             findings[index].seeds.append(result.seed)
             if findings[index].seeds.count == 1 {
+                findings[index].size = try? RecordedRun(named: result.child.path).experiment
+                    .sizeRank
                 do {
                     try FindingFolder(findings[index], in: self.directory).fill(
                         from: result.child.path

@@ -71,8 +71,10 @@ struct FindingFolder {
     ) async throws -> SearchFinding {
         var reduced = self
         defer { try? Files.remove(self.scratch.path) }
+        // A search that was killed has left its own.
+        try Files.remove(self.scratch.path)
         // Each try of a hang would take minutes.
-        if time > 0, !Task.isCancelled, !self.finding.isHang {
+        if time > 0, !Task.isCancelled, !self.finding.isHang, self.finding.isShrunk != true {
             let shrinker = try await RunShrinker(
                 RecordedRun(named: self.folder.path),
                 file: nil,
@@ -82,14 +84,16 @@ struct FindingFolder {
             if let run = try await shrinker.run(budget: time, attempts: 1).run {
                 let small = try RecordedRun(named: run).experiment
                 reduced.finding.shrunkTo = small.size
-                try LocalFiles().move(
-                    self.folder.file("experiment.yaml"),
-                    to: self.folder.file("original.yaml")
-                )
+                reduced.finding.size = small.sizeRank
+                let original = self.folder.file("original.yaml")
+                if !Files.exists(original) {
+                    try LocalFiles().move(self.folder.file("experiment.yaml"), to: original)
+                }
                 _ = try small.writeMovable(to: self.folder.file("experiment.yaml"))
             }
+            reduced.finding.isShrunk = !Task.isCancelled
         }
-        for _ in 0..<replays {
+        while reduced.finding.replays < replays {
             try Files.remove(self.scratch.path)
             var child = ChildRun(
                 RunPlan.Options(argument: self.folder.file("experiment.yaml")),

@@ -1,3 +1,4 @@
+import Basics
 import Platform
 import Launchers
 import Experiments
@@ -142,9 +143,23 @@ package struct SearchSpace: Sendable {
         throw refusal
     }
 
+    /// What decides the experiment of a seed, without the path of the cluster file, which may differ by machine.
+    func settingsByName() throws -> [String: String] {
+        var settings = ["lab": Release.text, "store": self.storeName]
+        if !self.options.isEmpty { settings["options"] = ShellWord.line(self.options) }
+        if let cluster = self.cluster {
+            let text = try Files.readText(RunPlan.clusterFile(cluster))
+            let lines = text.split(whereSeparator: \.isNewline).joined(separator: "\n")
+            settings["checksum of the cluster file"] = String(lines.stableHash, radix: 16)
+        }
+        return settings
+    }
+
     /// The options that select it.
-    var arguments: [String] {
-        var words = self.cluster.map { ["--cluster", $0] } ?? []
+    var arguments: [String] { (self.cluster.map { ["--cluster", $0] } ?? []) + self.options }
+
+    private var options: [String] {
+        var words: [String] = []
         if let store = self.store { words += ["--store", "\(store)"] }
         if let workload = self.workload { words += ["--workload", workload.rawValue] }
         for target in self.upgradeTargets { words += ["--upgrade-to", target] }

@@ -26,10 +26,10 @@ package struct Symptom: Sendable {
             ?? self.kind
     }
 
-    /// The first words of its name, for a file name.
-    var slug: String {
-        self.name.lowercased().split { !$0.isASCII || !$0.isLetter && !$0.isNumber }.prefix(5)
-            .joined(separator: "-")
+    /// The folder of a finding within its search, named after the first words of its symptom.
+    static func folder(for name: String, number: Int) -> String {
+        let words = name.lowercased().split { !$0.isASCII || !$0.isLetter && !$0.isNumber }
+        return "findings/\(number)-\(words.prefix(5).joined(separator: "-"))"
     }
 
     /// The symptoms of a run that no other explains.

@@ -25,6 +25,7 @@ extension SetReport {
         var runs: [(sample: RunSample, path: String?, source: String)] = []
         var (sets, notes) = (Set<String>(), [String]())
         var sources: [String] = []
+        var searchVerdict: RunStatus?
         for name in names {
             let found = try RunSet.named(name)
             let files = try found.map { RunFiles(path: $0.path) } ?? RunFiles(named: name)
@@ -40,6 +41,9 @@ extension SetReport {
             sets.insert(name)
             let report = set.report
             if report.status != .holds { notes.append("The set \(name) was \(report.sentence)") }
+            if set.findings != nil {
+                searchVerdict = report.status.combined(with: searchVerdict ?? .holds)
+            }
             for run in set.runs where !run.experiment.isEmpty {
                 runs.append(
                     (run, run.directory.map { RunFiles(path: "\(path)/\($0)").resolvedPath }, name)
@@ -67,6 +71,7 @@ extension SetReport {
             set.runs.append(sample)
         }
         set.notes = notes
+        set.searchVerdict = searchVerdict
         set.groupBySettings()
         // Two runs, or several sets, with equal settings are still the sides of the comparison.
         let all = Set(runs.map(\.source))

@@ -13,6 +13,9 @@ extension Experiment {
             + self.durationText
     }
 
+    /// The same as numbers, of which the first matters most.
+    var sizeRank: [Int64] { [Int64(self.steps.count), Int64(self.clients), self.duration] }
+
     /// The smallest form of a resolved experiment that still fails.
     ///
     /// Every proposal is tried once before any is tried again, up to `attempts` times. `fails` returns nil

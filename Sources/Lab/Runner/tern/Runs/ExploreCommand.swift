@@ -4,6 +4,7 @@ import ClusterModel
 import Experiments
 import Faults
 import Platform
+import Reports
 import Workloads
 
 struct ExploreCommand: AsyncParsableCommand {
@@ -37,6 +38,18 @@ struct ExploreCommand: AsyncParsableCommand {
         transform: Self.range
     )
     var seeds: ClosedRange<UInt64>?
+
+    @Option(
+        help: ArgumentHelp(
+            "Run only one part of the seeds, such as 2/4, for tern merge. Needs --seeds.",
+            valueName: "i/n"
+        ),
+        transform: Self.parseShard
+    )
+    var shard: SearchRecord.Shard?
+
+    @Flag(help: "Continue the search in --out, or start it if there is none.")
+    var resume = false
 
     @Option(help: "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd.")
     var store: StoreChoice?
@@ -120,13 +133,44 @@ struct ExploreCommand: AsyncParsableCommand {
             case let last = match.3.flatMap({ UInt64($0) }) ?? (match.2 == nil ? first : .max),
             first <= last
         else { throw ValidationError("write a seed, or a rising range such as 1..200") }
-        guard last == .max || last - first < SetRunner.runsMax else {
-            throw ValidationError("a search has at most \(SetRunner.runsMax) runs")
-        }
         return first...last
     }
 
+    private static func parseShard(_ text: String) throws -> SearchRecord.Shard {
+        let numbers = text.split(separator: "/", omittingEmptySubsequences: false).map {
+            Int($0) ?? 0
+        }
+        let shard = SearchRecord.Shard(
+            number: numbers[0],
+            count: numbers.count == 2 ? numbers[1] : 0
+        )
+        guard shard.isValid else {
+            throw ValidationError(
+                "write I/N, with I from 1 to N and at most \(SearchRecord.Shard.countMax) shards"
+            )
+        }
+        return shard
+    }
+
+    private func validateSeeds() throws {
+        if self.shard != nil, self.seeds == nil {
+            throw ValidationError("--shard needs the same --seeds for all shards, such as 1..")
+        }
+        guard let seeds = self.seeds, seeds.upperBound < .max else { return }
+        let shard = self.shard ?? .whole
+        if seeds.count > SetRunner.runsMax * shard.count {
+            throw ValidationError("a search has at most \(SetRunner.runsMax) runs in each --shard")
+        }
+        if seeds.count < shard.number {
+            throw ValidationError("--seeds has too few seeds for shard \(shard)")
+        }
+    }
+
     func validate() throws {
+        try self.validateSeeds()
+        if self.resume, self.out == nil {
+            throw ValidationError("--resume needs the search's directory in --out")
+        }
         if !(1...64).contains(self.jobs) {
             throw ValidationError("--jobs must be from 1 to 64, not \(self.jobs)")
         }
@@ -138,9 +182,11 @@ struct ExploreCommand: AsyncParsableCommand {
 
     func run() async throws {
         var limits = Explorer.Limits(
-            seeds: self.seeds ?? UInt64.random(in: 1...999_999) * 1_000 ... .max
+            seeds: self.seeds
         )
-        limits.time = self.time ?? (limits.seeds.upperBound == .max ? 600_000_000_000 : nil)
+        limits.shard = self.shard ?? .whole
+        let isEndless = self.seeds?.upperBound ?? .max == .max
+        limits.time = self.time ?? (isEndless ? 600_000_000_000 : nil)
         var space = try SearchSpace(
             cluster: self.cluster,
             store: self.store,
@@ -153,7 +199,7 @@ struct ExploreCommand: AsyncParsableCommand {
         limits.shrinkTime = self.shrinkFor ?? space.shrinkTime
         limits.jobs = self.jobs
         limits.replays = self.replays
-        let explorer = try Explorer(space, limits, out: self.out)
+        let explorer = try Explorer(space, limits, out: self.out, resumes: self.resume)
         warnOfDebugBuild()
         let format = self.options.output
         throw try await Interruption.whileWatching {

@@ -1,0 +1,149 @@
+import ClusterCommands
+import Clusters
+package import Experiments
+import Foundation
+import Histories
+import Platform
+package import Reports
+import Verdicts
+
+/// Joins the folders of a search's shards into one, with copies of the files that its report links to.
+package struct ShardMerger {
+    private struct Source {
+        let name: String
+        let path: String
+        let set: RunSet
+        let record: SearchRecord
+
+        init(_ name: String) throws {
+            guard let (set, path) = try RunSet.named(name) else {
+                throw UnfitExperiment(
+                    description:
+                        "\(name) has no \(RunSet.fileName); give the --out folder of each shard"
+                )
+            }
+            guard let record = set.search else {
+                throw UnfitExperiment(description: "\(name) is not a shard of tern explore --shard")
+            }
+            (self.name, self.path, self.set, self.record) = (name, path, set, record)
+        }
+    }
+
+    package let directory: RunDirectory
+    private let sources: [Source]
+    private var merged: RunSet
+
+    /// Reads at least one shard, and makes the directory.
+    package init(_ names: [String], out: String?) throws {
+        let sources = try names.distinct.map(Source.init)
+        for source in sources {
+            guard let difference = source.record.difference(from: sources[0].record) else {
+                continue
+            }
+            throw UnfitExperiment(
+                description:
+                    "\(source.name) is of another search than \(sources[0].name) (\(difference))"
+            )
+        }
+        self.sources = sources
+        self.directory = try RunDirectory.create(told: out, name: "merge")
+        self.merged = RunSet(
+            experiment: "explore",
+            reproduce: ShellWord.line(["tern", "merge"] + names),
+            planned: 0
+        )
+    }
+
+    /// Writes the reports.
+    package mutating func merge() throws -> any SetResult {
+        let sets = self.sources.map(\.set)
+        self.merged.environment = sets[0].environment
+        self.merged.notes = sets.flatMap(\.notes).distinct
+        // Each says that something was never checked, which one shard can disprove.
+        self.merged.caveats = sets[0].caveats?.filter { caveat in
+            sets.allSatisfy { $0.caveats?.contains(caveat) == true }
+        }
+        let attempts = Dictionary(grouping: self.sources, by: \.record.shard.number)
+        let shards = 1...self.sources[0].record.shard.count
+        self.merged.missingShards = shards.filter { attempts[$0] == nil }
+        self.merged.unfinishedShards = shards.filter {
+            attempts[$0]?.contains(where: \.set.isComplete) == false
+        }
+        // The faults are not counted by seed, so those of a repeated shard would count twice.
+        if attempts.count == sets.count {
+            self.merged.faultCounts = sets.compactMap(\.faultCounts).reduce([:]) {
+                $0.merging($1, uniquingKeysWith: &+)
+            }
+        }
+        self.mergeRuns()
+        self.mergeFindings()
+        return try self.merged.report.write(to: self.directory)
+    }
+
+    /// A seed that ran twice counts once, with its worse verdict.
+    private mutating func mergeRuns() {
+        var chosen: [UInt64: (source: Int, run: Int)] = [:]
+        for (sourceIndex, source) in self.sources.enumerated() {
+            for (runIndex, run) in source.set.runs.enumerated() {
+                let seed = run.seed ?? 0
+                let known = chosen[seed].map { self.sources[$0.source].set.runs[$0.run].verdict }
+                if let known, known.combined(with: run.verdict) == known { continue }
+                chosen[seed] = (sourceIndex, runIndex)
+            }
+        }
+        for (_, place) in chosen.sorted(by: { $0.key < $1.key }) {
+            let source = self.sources[place.source]
+            var run = source.set.runs[place.run]
+            if let kept = run.directory {
+                run.directory = self.copy(kept, of: source, to: kept) ? kept : nil
+            }
+            self.merged.runs.append(run)
+        }
+        self.merged.planned = chosen.count
+    }
+
+    /// Each symptom gets the first occurrence in any shard, and the folder with the smallest experiment.
+    private mutating func mergeFindings() {
+        let all = self.sources.flatMap { source in
+            (source.set.findings ?? []).map { (finding: $0, source: source) }
+        }
+        .sorted { $0.finding.foundAfter < $1.finding.foundAfter }
+        let groups = Dictionary(grouping: all, by: \.finding.symptom)
+        var findings: [SearchFinding] = []
+        for symptom in all.map(\.finding.symptom).distinct {
+            let group = groups[symptom, default: []]
+            let smallest = group.min {
+                ($0.finding.size ?? [.max]).lexicographicallyPrecedes($1.finding.size ?? [.max])
+            }
+            guard let (first, _) = group.first, let smallest else { continue }
+            var finding = smallest.finding
+            (finding.sentence, finding.foundAfter) = (first.sentence, first.foundAfter)
+            finding.seeds = group.flatMap(\.finding.seeds).distinct
+            finding.kinds = group.flatMap(\.finding.kinds).distinct
+            finding.directory = Symptom.folder(for: symptom, number: findings.count + 1)
+            self.copy(smallest.finding.directory, of: smallest.source, to: finding.directory)
+            findings.append(finding)
+        }
+        self.merged.findings = findings
+    }
+
+    /// Returns false, and leaves a note, if a shard's folder cannot be copied.
+    @discardableResult
+    private mutating func copy(_ folder: String, of source: Source, to destination: String) -> Bool
+    {
+        do {
+            guard !folder.split(separator: "/").contains("..") else {
+                throw CocoaError(.fileReadInvalidFileName)
+            }
+            let path = self.directory.file(destination)
+            try Files.makeDirectories(Files.parent(of: path))
+            try FileManager.default.copyItem(atPath: "\(source.path)/\(folder)", toPath: path)
+            return true
+        } catch {
+            self.merged.notes.append(
+                "\(source.name)/\(folder) could not be copied: \(error.localizedDescription)"
+            )
+            return false
+        }
+    }
+}
