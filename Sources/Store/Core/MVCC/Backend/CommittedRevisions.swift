@@ -1,7 +1,10 @@
 /// A view of a backend's committed revisions, which one other thread may read later.
 ///
 /// No commit, defragmentation or installed snapshot changes it.
-public protocol CommittedRevisions: Sendable {
+///
+/// It must stay bound to classes. With an opaque existential in `RowDeferral`, the optimiser of Swift 6.3
+/// retains that struct's rows only after it has destroyed the struct.
+public protocol CommittedRevisions: AnyObject, Sendable {
     /// It has every row that the backend had below this revision.
     var end: Int64 { get }
 
