@@ -100,6 +100,8 @@ def connect(member: Member, clients: int, seconds: int) -> tuple[int, Usage]:
     """The number and cost of connections that each make a full handshake and one read."""
     context = member.tls.client_context("client")
     context.set_alpn_protocols(["h2"])
+    # The default follows openssl.cnf, and the curve decides most of a handshake's cost.
+    context.set_ecdh_curve("prime256v1")
 
     def repeat(deadline: float) -> int:
         count = 0

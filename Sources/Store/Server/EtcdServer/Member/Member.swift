@@ -164,7 +164,6 @@ final class Member {
         self.startTicking()
         self.scheduleTurn()
         self.awaitReadiness()
-        self.startNotifying()
         self.scrub()
     }
 

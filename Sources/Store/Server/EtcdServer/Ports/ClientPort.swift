@@ -104,7 +104,7 @@ final class ClientPort: Sendable {
         for listener in self.listeners { try? listener.close().wait() }
     }
 
-    /// Does the same at once, on the loop's thread.
+    /// Does the same without waiting.
     func stopListening() {
         for listener in self.listeners { listener.close(promise: nil) }
     }

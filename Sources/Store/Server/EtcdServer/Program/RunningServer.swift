@@ -56,7 +56,7 @@ final class RunningServer: Sendable {
             limit: OwnUsage.openFilesMax,
             clientThreads: self.configuration.clientThreads
         )
-        let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.loop)
+        let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.clients.acceptLoop)
         let listener = try self.bindPeerPort(connectionsMax: descriptors.peers)
         defer { try? listener.close().wait() }
         let isShared = self.configuration.listenClientHTTPURLs.isEmpty
@@ -173,6 +173,7 @@ final class RunningServer: Sendable {
             delegate: member
         )
         member.start(transport, listener)
+        member.startNotifying(watching: self.clients)
     }
 
     private func memberEnded(_ error: ProgramError?) {

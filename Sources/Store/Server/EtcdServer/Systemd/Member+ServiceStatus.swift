@@ -6,14 +6,19 @@ import StorePlatform
 
 /// Periodic `STATUS=` and `WATCHDOG=1` notifications.
 ///
-/// A timer on the member's event loop is their only source, so the watchdog fires if the loop is
-/// stuck. Waiting for a disk or a quorum does not block the loop.
+/// A timer on the member's event loop is their only source, and is set again when all client threads
+/// have responded. So the watchdog fires if any of them is stuck, but not in a wait for a disk or a quorum.
 extension Member {
-    func startNotifying() {
+    func startNotifying(watching clients: ClientThreads) {
         guard ServiceManager.isListening else { return }
         let watchdog = ServiceManager.watchdogMicroseconds
         let interval = max(1_000, min(1_000_000, (watchdog ?? .max) / 4))
-        self.notify(every: .microseconds(Int64(interval)), hasWatchdog: watchdog != nil, sent: "")
+        self.notify(
+            every: .microseconds(Int64(interval)),
+            hasWatchdog: watchdog != nil,
+            clients,
+            sent: ""
+        )
     }
 
     /// For example "follower of n1, term 2, revision 5, serving http://localhost:2379".
@@ -39,7 +44,12 @@ extension Member {
     /// Sends what is due and schedules the next call.
     ///
     /// `sent` is the last status that it sent.
-    private func notify(every interval: TimeAmount, hasWatchdog: Bool, sent: String) {
+    private func notify(
+        every interval: TimeAmount,
+        hasWatchdog: Bool,
+        _ clients: ClientThreads,
+        sent: String
+    ) {
         var sent = sent
         if !ServiceStatus.isBacklogged {
             var assignments = hasWatchdog ? ["WATCHDOG=1"] : []
@@ -50,8 +60,10 @@ extension Member {
             }
             if !assignments.isEmpty { ServiceStatus.tell(assignments) }
         }
-        self.loop.assumeIsolated().scheduleTask(in: interval) { [sent] in
-            self.notify(every: interval, hasWatchdog: hasWatchdog, sent: sent)
+        let due = self.loop.scheduleTask(in: interval) {}.futureResult
+        let responded = clients.withEachService { $0.flush() }
+        due.and(responded).assumeIsolated().whenSuccess { [sent] _ in
+            self.notify(every: interval, hasWatchdog: hasWatchdog, clients, sent: sent)
         }
     }
 }

@@ -13,6 +13,8 @@ final class ClientThreads: Sendable {
     static let descriptorsEach = 5
 
     let group: any EventLoopGroup
+    /// Not a client thread, so that a blocked one stops only its own connections.
+    let acceptLoop: any EventLoop
     private let memberLoop: any EventLoop
     /// One for each loop of `group`.
     private let services: [NIOLoopBoundBox<ClientService?>]
@@ -38,6 +40,9 @@ final class ClientThreads: Sendable {
     init(count: Int, beside memberLoop: any EventLoop) throws {
         self.memberLoop = memberLoop
         self.group = count == 0 ? memberLoop : MultiThreadedEventLoopGroup(numberOfThreads: count)
+        self.acceptLoop =
+            count == 0 ? memberLoop : MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+        if count > 0 { self.acceptLoop.execute { ThreadName.set("accept") } }
         let loops = Array(self.group.makeIterator())
         self.services = loops.map { .makeEmptyBox(eventLoop: $0) }
         self.links = .makeBoxSendingValue([], eventLoop: memberLoop)

@@ -142,7 +142,7 @@ import Testing
             #"""
             has alone WatchdogSignal '^9$'
             grep -q ^WatchdogSec= ternd@.service
-            printf '[Service]\nWatchdogSec=3s\n' >ternd@.service.d/watchdog.conf
+            printf '[Service]\nWatchdogSec=3s\nEnvironment=ETCD_CLIENT_THREADS=2\n' >ternd@.service.d/watchdog.conf
             systemctl daemon-reload
             timeout 60 systemctl start ternd@alone
             ternctl --command-timeout 60s put key value
@@ -155,13 +155,18 @@ import Testing
             await has alone ActiveState '^active$'
             [ "$(ternctl --command-timeout 60s get key --print-value-only)" = value ]
 
-            loop=$(grep -l ^NIO-ELT /proc/"$(show alone MainPID)"/task/*/comm | cut -d/ -f5)
-            strace -qqo/dev/null -p"$loop" -etrace=/epoll -einject=/epoll:delay_enter=600s &
-            # strace delays the end of the killed thread too.
-            fired() { has alone Result '^watchdog$' || has alone NRestarts '^2$'; }
-            await fired
-            kill -KILL $! || true
-            await has alone NRestarts '^2$'
+            fired() { has alone Result '^watchdog$' || has alone NRestarts "^$restarts$"; }
+            restarts=1
+            for thread in consensus client-1; do
+                restarts=$((restarts + 1))
+                loop=$(grep -lx $thread /proc/"$(show alone MainPID)"/task/*/comm | cut -d/ -f5 | sort -n | head -n 1)
+                strace -qqo/dev/null -p"$loop" -etrace=/epoll -einject=/epoll:delay_enter=600s &
+                # strace delays the end of the killed thread too.
+                await fired
+                kill -KILL $! || true
+                await has alone NRestarts "^$restarts$"
+                await has alone ActiveState '^active$'
+            done
             """#
         )
     }
