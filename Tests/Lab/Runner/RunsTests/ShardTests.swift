@@ -76,7 +76,8 @@ import Testing
     @Test(arguments: [
         ("a b", 0, "4 of 4 runs held"), ("a", 2, "Shard 2 is missing"),
         ("a cut", 2, "Shard 2 is unfinished"),
-        ("a cut b", 0, "4 of 4 runs held"), ("a other", 64, "store: ternd instead of etcd"),
+        ("a b/findings", 2, "Shard 2 is missing"), ("a cut b", 0, "4 of 4 runs held"),
+        ("a other", 64, "store: ternd instead of etcd"),
         ("a absent", 64, "has no set.json"),
     ])
     func `a merge holds only with every shard of one search`(
@@ -105,9 +106,13 @@ import Testing
             exec '\#(try BuiltTool.path("ternd"))' "$@"
             """#
         try Files.writeAtomically(script.utf8, to: "\(path)/ternd", mode: 0o755)
+        try self.shell.write(
+            Files.readText("\(BuiltTool.repository())/clusters/one.yaml"),
+            to: "own.yaml"
+        )
         let environment = self.shell.environment.merging(["TERN_TERND": "\(path)/ternd"]) { $1 }
         let options =
-            "--store tern -c one --seeds 1..6 -j 1 --shrink-for 0s --replays 0 --resume --out b"
+            "--store tern -c ./own.yaml --seeds 1..6 -j 1 --shrink-for 0s --replays 0 --resume --out b"
         let command = "explore \(options) --shard 2/2".split(separator: " ").map(String.init)
         let first = try await ChildProcess.start(
             ProcessPlan(
@@ -133,11 +138,17 @@ import Testing
         let set = try #require(try self.set("b"))
         #expect(set.isComplete && set.runs.map(\.seed) == [2, 4, 6])
         #expect(set.findings?.map(\.seeds) == [[2, 4, 6]])
+
+        #expect(try await self.shell.tern("merge", "b", "--out", "deep/all").status == 1)
+        let folder = try #require(try self.set("deep/all")?.findings?.first?.directory)
+        let experiment = try Files.readText("\(path)/deep/all/\(folder)/experiment.yaml")
+        #expect(experiment.contains("../../../../own.yaml"))
     }
 
     @Test func `a comparison does not hold if a search in it has a finding`() async throws {
         try self.write(shard: 1, to: "a", faults: 1)
         try self.write(shard: 2, to: "b")
-        #expect(try await self.shell.tern("compare", "a", "b").status == 1)
+        #expect(try await self.shell.tern("compare", "a", "b", "--out", "c").status == 1)
+        #expect(try await self.shell.tern("compare", "c", "b").status == 1)
     }
 }

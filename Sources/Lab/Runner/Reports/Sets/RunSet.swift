@@ -92,8 +92,19 @@ package struct RunSet: Sendable, Codable {
         return set
     }
 
+    /// A search is continued and merged, so its counts must not overflow, and its folders must lie within it.
+    private var isValidSearch: Bool {
+        guard let search = self.search else { return true }
+        let findings = self.findings ?? []
+        let counts =
+            findings.flatMap { [$0.replays, $0.reproduced] } + (self.faultCounts ?? [:]).values
+        let folders = findings.map(\.directory) + self.runs.compactMap(\.directory)
+        return search.isValid && counts.allSatisfy { (0..<1 << 32).contains($0) }
+            && !folders.contains { $0.split(separator: "/").contains("..") }
+    }
+
     private var isValid: Bool {
-        self.version == Self.currentVersion && self.search?.isValid != false
+        self.version == Self.currentVersion && self.isValidSearch
             && self.limits.allSatisfy { (1...99).contains($0.percent) }
             && self.runs.allSatisfy {
                 $0.faults.allSatisfy {

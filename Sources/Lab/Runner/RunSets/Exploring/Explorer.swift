@@ -68,6 +68,7 @@ package struct Explorer: Sendable {
     /// Updates the reports as it goes; cancelling the task returns the results so far.
     package func run() async throws -> any SetResult {
         var set = self.folder.earlier ?? self.emptySet()
+        Self.dropFailedRuns(from: &set)
         try set.report.write(to: self.directory)
         self.announce(after: set.runs.count)
         do { try await self.search(&set) } catch {
@@ -87,6 +88,17 @@ package struct Explorer: Sendable {
             try set.report.write(to: self.directory)
         }
         return try set.report.write(to: self.directory)
+    }
+
+    /// A resumed search tries the seeds again that gave no verdict, as after a repair of the machine.
+    private static func dropFailedRuns(from set: inout RunSet) {
+        func hasFailed(_ run: RunSample) -> Bool { run.failure != nil && run.isOverdue != true }
+        let failed = set.runs.filter(hasFailed)
+        guard let reason = failed.first?.failure else { return }
+        set.runs.removeAll(where: hasFailed)
+        set.notes.append(
+            "The resumed search repeats \(Figures.quantity(failed.count, "run")) that had failed, the first with: \(reason)"
+        )
     }
 
     private func emptySet() -> RunSet {

@@ -85,6 +85,7 @@ struct FindingFolder {
                 let small = try RecordedRun(named: run).experiment
                 reduced.finding.shrunkTo = small.size
                 reduced.finding.size = small.sizeRank
+                (reduced.finding.replays, reduced.finding.reproduced) = (0, 0)
                 let original = self.folder.file("original.yaml")
                 if !Files.exists(original) {
                     try LocalFiles().move(self.folder.file("experiment.yaml"), to: original)

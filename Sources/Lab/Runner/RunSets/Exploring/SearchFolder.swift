@@ -5,7 +5,7 @@ import Reports
 
 /// The directory of a search, which one process at a time continues.
 struct SearchFolder: Sendable {
-    private static let lockName = ".lock"
+    private static let lockName = ".tern-search.lock"
 
     let directory: RunDirectory
     /// The results of earlier attempts; nil for a new search.

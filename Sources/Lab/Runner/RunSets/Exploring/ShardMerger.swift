@@ -35,7 +35,11 @@ package struct ShardMerger {
 
     /// Reads at least one shard, and makes the directory.
     package init(_ names: [String], out: String?) throws {
-        let sources = try names.distinct.map(Source.init)
+        // A shard that ended before its first report counts as missing.
+        let reported = names.distinct.filter {
+            !Files.isDirectory($0) || Files.exists("\($0)/\(RunSet.fileName)")
+        }
+        let sources = try (reported.isEmpty ? names : reported).map(Source.init)
         for source in sources {
             guard let difference = source.record.difference(from: sources[0].record) else {
                 continue
@@ -52,13 +56,16 @@ package struct ShardMerger {
             reproduce: ShellWord.line(["tern", "merge"] + names),
             planned: 0
         )
+        self.merged.notes = Set(names).subtracting(reported).sorted().map {
+            "\($0) has no \(RunSet.fileName), and was left out."
+        }
     }
 
     /// Writes the reports.
     package mutating func merge() throws -> any SetResult {
         let sets = self.sources.map(\.set)
         self.merged.environment = sets[0].environment
-        self.merged.notes = sets.flatMap(\.notes).distinct
+        self.merged.notes += sets.flatMap(\.notes).distinct
         // Each says that something was never checked, which one shard can disprove.
         self.merged.caveats = sets[0].caveats?.filter { caveat in
             sets.allSatisfy { $0.caveats?.contains(caveat) == true }
@@ -72,7 +79,7 @@ package struct ShardMerger {
         // The faults are not counted by seed, so those of a repeated shard would count twice.
         if attempts.count == sets.count {
             self.merged.faultCounts = sets.compactMap(\.faultCounts).reduce([:]) {
-                $0.merging($1, uniquingKeysWith: &+)
+                $0.merging($1, uniquingKeysWith: +)
             }
         }
         self.mergeRuns()
@@ -86,8 +93,8 @@ package struct ShardMerger {
         for (sourceIndex, source) in self.sources.enumerated() {
             for (runIndex, run) in source.set.runs.enumerated() {
                 let seed = run.seed ?? 0
-                let known = chosen[seed].map { self.sources[$0.source].set.runs[$0.run].verdict }
-                if let known, known.combined(with: run.verdict) == known { continue }
+                let known = chosen[seed].map { self.sources[$0.source].set.runs[$0.run].weight }
+                if let known, known >= run.weight { continue }
                 chosen[seed] = (sourceIndex, runIndex)
             }
         }
@@ -122,9 +129,28 @@ package struct ShardMerger {
             finding.kinds = group.flatMap(\.finding.kinds).distinct
             finding.directory = Symptom.folder(for: symptom, number: findings.count + 1)
             self.copy(smallest.finding.directory, of: smallest.source, to: finding.directory)
+            self.adjustPaths(
+                in: finding.directory,
+                copiedFrom: "\(smallest.source.path)/\(smallest.finding.directory)"
+            )
             findings.append(finding)
         }
         self.merged.findings = findings
+    }
+
+    /// An experiment names its cluster file relative to its own folder.
+    private mutating func adjustPaths(in folder: String, copiedFrom original: String) {
+        for name in ["experiment.yaml", "original.yaml"] where Files.isFile("\(original)/\(name)") {
+            do {
+                _ = try Experiment.load("\(original)/\(name)").writeMovable(
+                    to: self.directory.file("\(folder)/\(name)")
+                )
+            } catch {
+                self.merged.notes.append(
+                    "Check the paths in \(folder)/\(name) before a replay: \(error)"
+                )
+            }
+        }
     }
 
     /// Returns false, and leaves a note, if a shard's folder cannot be copied.
@@ -132,9 +158,6 @@ package struct ShardMerger {
     private mutating func copy(_ folder: String, of source: Source, to destination: String) -> Bool
     {
         do {
-            guard !folder.split(separator: "/").contains("..") else {
-                throw CocoaError(.fileReadInvalidFileName)
-            }
             let path = self.directory.file(destination)
             try Files.makeDirectories(Files.parent(of: path))
             try FileManager.default.copyItem(atPath: "\(source.path)/\(folder)", toPath: path)
@@ -145,5 +168,14 @@ package struct ShardMerger {
             )
             return false
         }
+    }
+}
+
+extension RunSample {
+    /// Decides between two runs of one seed: the verdict that a search counts, and then whether it has files.
+    fileprivate var weight: (verdict: Int, files: Int) {
+        let counted = self.isDamagedByDesign == true ? .holds : self.verdict
+        let order: [RunStatus] = [.holds, .inconclusive, .violated]
+        return (order.firstIndex(of: counted) ?? 0, self.directory == nil ? 0 : 1)
     }
 }

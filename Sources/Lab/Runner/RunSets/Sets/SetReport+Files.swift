@@ -41,8 +41,8 @@ extension SetReport {
             sets.insert(name)
             let report = set.report
             if report.status != .holds { notes.append("The set \(name) was \(report.sentence)") }
-            if set.findings != nil {
-                searchVerdict = report.status.combined(with: searchVerdict ?? .holds)
+            if let verdict = set.findings == nil ? set.searchVerdict : report.status {
+                searchVerdict = verdict.combined(with: searchVerdict ?? .holds)
             }
             for run in set.runs where !run.experiment.isEmpty {
                 runs.append(
