@@ -62,7 +62,7 @@ struct ConfigurationSetting {
         guard let scalar = node.scalar else { return nil }
         let typed = PlainScalar(scalar)
         return switch flag.kind {
-        case .text, .list, .urls, .choice, .features: read(scalar)
+        case .text, .list, .urls, .choice, .features, .numberOrAuto: read(scalar)
         case .boolean: if case .boolean(let boolean) = typed { "\(boolean)" } else { nil }
         case .signed, .unsigned, .unsigned32: typed.whole.map { "\($0)" }
         case .duration: typed.whole.map { "\($0)ns" }
@@ -87,7 +87,7 @@ extension Flag {
     fileprivate var takesText: Bool {
         switch self.kind {
         case .text, .list, .urls, .choice, .features: true
-        case .boolean, .signed, .unsigned, .unsigned32, .duration: false
+        case .boolean, .signed, .unsigned, .unsigned32, .duration, .numberOrAuto: false
         }
     }
 
@@ -98,6 +98,7 @@ extension Flag {
         case .list: "a string or a list of strings"
         case .boolean: "true or false"
         case .signed, .unsigned, .unsigned32: "a whole number"
+        case .numberOrAuto: "a whole number or auto"
         case .duration: "a whole number of nanoseconds"
         }
     }

@@ -47,7 +47,7 @@ extension ServerConfiguration {
         self.preVotes = values.boolean("pre-vote")
         self.checksReconfiguration = values.boolean("strict-reconfig-check")
         self.redirectsWithoutLeader = values.boolean("redirect-without-leader")
-        self.clientThreads = try ClientThreads.count(values["client-threads"])
+        self.clientThreads = Int(values["client-threads"]) ?? ClientThreads.defaultCount
         self.learnersMax = values.integer("max-learners")
         let count = values.isGiven("snapshot-count") ? values.integer("snapshot-count") : 0
         self.snapshotCount = count == 0 ? compatibility.snapshotCount : UInt64(count)

@@ -8,7 +8,6 @@ import NIOPosix
 final class ClientThreads: Sendable {
     /// The consensus thread cannot keep more busy.
     private static let defaultMax = 16
-    private static let countMax = 64
     /// Three for SwiftNIO's loop and two for its pacer.
     static let descriptorsEach = 5
 
@@ -22,18 +21,9 @@ final class ClientThreads: Sendable {
     private let pacers: [NIOLoopBound<LoopPacer>]
     private let links: NIOLoopBoundBox<[MemberLink]>
 
-    /// Reads the value of `--client-threads`.
-    static func count(_ text: String) throws(ProgramError) -> Int {
-        // On two processors, waking another thread costs a request more than that thread saves.
-        if ["auto", ""].contains(text.lowercased()) {
-            return Processors.usable > 2 ? min(Processors.usable - 1, Self.defaultMax) : 0
-        }
-        guard let count = Int(text), (0...Self.countMax).contains(count) else {
-            throw ProgramError(
-                "--client-threads must be auto or a number from 0 to \(Self.countMax)"
-            )
-        }
-        return count
+    /// On two processors, waking another thread costs a request more than that thread saves.
+    static var defaultCount: Int {
+        Processors.usable > 2 ? min(Processors.usable - 1, Self.defaultMax) : 0
     }
 
     /// Starts the threads; not for an event loop.

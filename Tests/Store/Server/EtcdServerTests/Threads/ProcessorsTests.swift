@@ -1,7 +1,14 @@
 import EtcdServer
+import TestSupport
 import Testing
 
 @Suite struct ProcessorsTests {
+    @Test(arguments: ["many", "-1", "65"])
+    func `cannot be overridden by an invalid number of threads`(value: String) async throws {
+        let result = try await BuiltTool.run(BuiltTool.path("ternd"), ["--client-threads=\(value)"])
+        #expect(result.status == 2 && result.errors.contains("valid values: auto, 0 to 64"))
+    }
+
     @Test(
         arguments: [
             ([:], 64),

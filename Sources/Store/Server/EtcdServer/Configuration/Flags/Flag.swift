@@ -17,6 +17,8 @@ struct Flag: Sendable {
         /// A whole number of 64 bits that is not negative.
         case unsigned
         case unsigned32
+        /// A number in a range, or "auto".
+        case numberOrAuto(ClosedRange<Int>)
         /// A span such as "1m30s".
         case duration
         /// URLs separated by commas; empty leaves the default, as in etcd.
@@ -88,6 +90,9 @@ struct Flag: Sendable {
         case .signed: GoValue.integerRefusal(value, as: Int64.self)
         case .unsigned: GoValue.integerRefusal(value, as: UInt64.self)
         case .unsigned32: GoValue.integerRefusal(value, as: UInt32.self)
+        case .numberOrAuto(let range):
+            value == "auto" || Int(value).map(range.contains) == true
+                ? nil : "valid values: auto, \(range.lowerBound) to \(range.upperBound)"
         case .duration: GoValue.nanoseconds(value) == nil ? "parse error" : nil
         case .urls: value.isEmpty || value == self.initial ? nil : MemberURL.list(value).refusal
         case .choice(let words, let old):

@@ -644,7 +644,7 @@ enum FlagTable {
         ),
         Flag(
             "client-threads",
-            .text,
+            .numberOrAuto(0...64),
             "auto",
             "Threads that serve client connections; 0 serves them on the consensus thread, and auto follows the usable processors (ternd only)."
         ),
