@@ -6,12 +6,11 @@ import Faults
 enum HelpTopics {
     private static let overview = """
         Break etcd and other replicated systems, and check what they promise.
-        USAGE: tern <command> [<options>]
-        Example:
-          tern run demo                             Break three members.
-          tern run assess --cluster prod.yaml       Assess a cluster's settings.
-          tern init --system > system.yaml          Describe a system of your own.
 
+        Example:
+          tern run demo
+
+        USAGE: tern <command> [<options>]
         COMMON COMMANDS:
           up        Start a cluster: tern up three
           status    Show the leader, the members and the active faults.
@@ -21,9 +20,10 @@ enum HelpTopics {
           logs      Print the members' logs.
           board     Watch and break a cluster in a browser.
           down      Stop a cluster.
-          run       Run an experiment and print its verdict.
+          run       Run an experiment, or assess a cluster: tern run assess
           explore   Search a release for bugs.
 
+        tern init --system  A first cluster file for a system of your own.
         tern help COMMAND   The options of a command.
         tern help faults    All faults and cluster operations.
         tern help all       All commands.
