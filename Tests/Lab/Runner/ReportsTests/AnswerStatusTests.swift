@@ -190,6 +190,17 @@ import Verdicts
         #expect(!answer.text.contains("If a member fails"))
     }
 
+    @Test(arguments: [(["n1", "n2", "n3"], Answer.Status.undecided), (["n1", "n3"], .no)])
+    func `an unseen recovery is no failure if every member served`(
+        servers: [String],
+        status: Answer.Status
+    ) throws {
+        var run = try self.run()
+        run.add(Undecided(.noRecovery, "No recovery."), at: 1_950)
+        let answers = run.report(through: servers).assessment.review?.answers
+        #expect(answers?.first { $0.question == .failures }?.status == status)
+    }
+
     @Test(arguments: [
         ("3.5.1", Answer.Status.no), ("3.5.6", .yes), ("3.5", .undecided), ("3.6", .yes),
         ("unknown", .undecided),

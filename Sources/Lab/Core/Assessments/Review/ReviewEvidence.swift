@@ -15,16 +15,21 @@ final class ReviewEvidence {
         let outage: Outage?
         let readOutage: Outage?
         let hasRecovered: Bool
+        /// Whether the lab gave up waiting although the cluster served, as when its own probes starve.
+        let mayHaveRecovered: Bool
 
         var failures: RequestCount { self.row.failedRequests.application }
 
         /// Whether the cluster failed it; a fault without effect shows nothing.
         var hasFailed: Bool {
-            !self.hasRecovered || (self.fault.isOperation && self.fault.outcome != .effective)
+            let staysDown = !self.hasRecovered && !self.mayHaveRecovered
+            return staysDown || (self.fault.isOperation && self.fault.outcome != .effective)
         }
 
         /// Whether it took effect under load, and ended as planned.
-        var isComplete: Bool { !self.hasFailed && self.fault.tookEffect && self.outage != nil }
+        var isComplete: Bool {
+            self.hasRecovered && !self.hasFailed && self.fault.tookEffect && self.outage != nil
+        }
     }
 
     let judgement: Judgement
@@ -73,7 +78,9 @@ final class ReviewEvidence {
                     row: row,
                     outage: longest(row.writeOutage, course.writes.outages),
                     readOutage: longest(row.readOutage, course.reads.outages),
-                    hasRecovered: fault.outcome != .notHealed && !unrecovered.contains(row.fault)
+                    hasRecovered: fault.outcome != .notHealed && !unrecovered.contains(row.fault),
+                    mayHaveRecovered: unrecovered == [row.fault]
+                        && Self.isServing(after: fault, in: course)
                 )
             }
         }
@@ -82,6 +89,19 @@ final class ReviewEvidence {
             return course.lateness.isOverloaded(during: row.window) && delay > row.window.count / 10
         }
         self.wasBusy = hasLateStep || judgement.undecided.contains { $0.reason == .harnessDelay }
+    }
+
+    /// Whether every member acknowledged a write in the second half of the lab's wait for a recovery.
+    private static func isServing(after fault: FaultRecord, in course: RunCourse) -> Bool {
+        let history = course.history
+        let doubt = history.events(of: Undecided.self).first { $0.event.reason == .noRecovery }
+        guard fault.outcome == .effective, let start = fault.end, let end = doubt?.time, start < end
+        else { return false }
+        let secondHalf = start + (end - start) / 2..<end
+        let writes = history.operations.filter {
+            secondHalf.contains($0.call) && history.acknowledges($0, as: .write)
+        }
+        return Set(writes.map(\.member)).count == history.members.count
     }
 
     /// The steps on these topics that were carried out, with any result.
