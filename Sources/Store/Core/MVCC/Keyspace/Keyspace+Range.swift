@@ -65,7 +65,9 @@ extension Keyspace {
         )
     }
 
-    /// Appends the response to a range request; false, leaving it incomplete, if it exceeds `most`.
+    /// Appends the response to a range request.
+    ///
+    /// Returns false, with the response incomplete, if that would scan more keys or bytes than `most` allows.
     func answer(
         _ request: RangeRequest,
         at revision: Int64,
