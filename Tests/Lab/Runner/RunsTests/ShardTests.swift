@@ -96,7 +96,7 @@ import Testing
         #expect((result.output + result.errors).contains(words))
     }
 
-    /// The store crashes at its start, which makes a run short. The second run of the shard waits for a file.
+    /// The store crashes at its start, which makes a run short; the second run of the shard waits for a file.
     @Test func `a killed shard continues, and runs each of its seeds once`() async throws {
         let path = self.shell.scratch.path
         let script = #"""

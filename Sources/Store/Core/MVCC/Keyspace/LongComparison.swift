@@ -6,7 +6,7 @@ public struct LongComparison: Sendable {
     let request: TxnRequest
     let header: ResponseHeader
     let revision: Int64
-    /// As of its start. The branch is not known yet, and may read any revision from here on.
+    /// As of its start, because the branch is not known yet, and may read any revision from here on.
     let compactRevision: Int64
     /// The results so far, in the order of evaluation.
     var results: [Bool] = []

@@ -181,8 +181,8 @@ struct WatchTable: Sendable {
 
     /// Chooses up to `limit` unsynced watchers round-robin, and parks those on blocked streams.
     ///
-    /// The cursor advances on every second call, so the same watchers get both kinds of batch; see
-    /// `beginBatch`.
+    /// The cursor advances on every second call, so the same watchers get one batch that continues
+    /// the sweep over revisions, and one that starts at the watcher furthest behind; see `beginBatch`.
     mutating func chooseBehind(limit: Int) -> [UInt32] {
         var chosen: [UInt32] = []
         var blocked: [(slot: UInt32, stream: UInt64)] = []

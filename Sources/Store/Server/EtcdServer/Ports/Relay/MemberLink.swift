@@ -7,7 +7,7 @@ final class MemberLink: Sendable {
     let clientLoop: any EventLoop
     /// While it is full, the thread reads no requests.
     let toMember: LoopQueue
-    /// While it is full, unary responses fail. Streams have a `SendWindow` instead.
+    /// While it is full, unary responses fail; streams have a `SendWindow` instead.
     let toClient: LoopQueue
 
     /// For the consensus thread.
