@@ -33,6 +33,7 @@ from storeclient import Client, Unknown, grpc, rpc
 
 CLIENT_THREADS = 4
 HANDSHAKES = 1500
+HANDSHAKE_TIMEOUT = 10
 LOGINS = 500
 BLOCKED_SECONDS = 5
 # Less growth than this, in MiB per defragmentation, is put down to the allocator.
@@ -77,6 +78,7 @@ def handshakes(options: argparse.Namespace, directory: str) -> str:
     hellos = [client_hello(tls.context) for _ in range(HANDSHAKES)]
     with running(options, directory, tls=tls) as cluster, same_term(cluster), contextlib.ExitStack() as stack:
         leader = cluster.leader()
+        first_timeout = time.monotonic() + HANDSHAKE_TIMEOUT
         connections = [stack.enter_context(socket.create_connection(leader.address, 60)) for _ in hellos]
         began, answered = time.monotonic(), 0
         for connection, hello in zip(connections, hellos, strict=True):
@@ -85,8 +87,9 @@ def handshakes(options: argparse.Namespace, directory: str) -> str:
             with contextlib.suppress(ConnectionError):
                 answered += connection.recv(1) == b"\x16"  # A handshake record, and not an alert.
         summary = f"{answered:,} of {HANDSHAKES:,} handshakes were answered in {time.monotonic() - began:.1f} s"
-    # On a slow machine, the last ones reach the server's timeout.
-    if answered < 1000:
+        # On a slow machine, many reach the server's timeout. None may fail before it.
+        required = HANDSHAKES if time.monotonic() < first_timeout else HANDSHAKES // 10
+    if answered < required:
         raise CheckFailed(f"only {summary}")
     return summary
 
