@@ -130,6 +130,7 @@ TERN = below(
     Step("full-quota", before="echo ETCD_QUOTA_BACKEND_BYTES=4000000 >etcd.env && tern import etcd.env >small.yaml"
                               " && tern up small.yaml --store tern"), "down: --volumes",
     Step("explore", "--store tern --seeds 1 --shrink-for 0s --replays 0 --out search", run="search/runs/001"),
+    Step("merge", "search --out merged", run="search/runs/001"),
     Step("lossy", "n1 n2 20%", before="tern up netns --store tern"), "down: --volumes",
     Step("run", "quick --store tern --board", run=".tern/runs/latest"),
     "ls", Step("check", ".tern/runs/latest", run=".tern/runs/latest"),
