@@ -238,7 +238,7 @@ extension Keyspace {
         self.found.append(FoundKey(handle: handle, state: state))
     }
 
-    /// Where a range begins and ends in the index; nil when nothing can be in it.
+    /// The index positions of `key..<end`; nil for an empty range, and for a single key, whose `end` is empty.
     func bounds(
         _ key: [UInt8],
         _ end: [UInt8]

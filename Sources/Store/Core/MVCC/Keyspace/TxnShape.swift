@@ -4,7 +4,7 @@ import EtcdAPI
 /// The structure of a read-only transaction's response, without its header and range results.
 struct TxnShape: Sendable {
     private enum Response: Sendable {
-        /// The position of a range among all ranges of the outermost transaction.
+        /// An index into the ranges of the branches taken, counted across nested transactions.
         case range(Int)
         case txn(TxnShape)
     }
