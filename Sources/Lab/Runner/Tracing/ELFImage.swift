@@ -21,9 +21,8 @@ struct ELFImage {
     /// An offset, size or address, which must be small enough to compute with.
     func number(at offset: Int, bytes: Int = 8) throws -> Int {
         guard offset >= 0, offset + bytes <= self.data.count else { throw Self.malformed }
-        var value: UInt64 = 0
-        withUnsafeMutableBytes(of: &value) {
-            _ = self.data.copyBytes(to: $0, from: offset..<offset + bytes)
+        let value = self.data.withUnsafeBytes { file in
+            file[offset..<offset + bytes].reversed().reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
         }
         guard value < 1 << 48 else { throw Self.malformed }
         return Int(value)

@@ -76,16 +76,22 @@ package enum ProcessTable {
     /// The command stands in parentheses and may contain any of the separators itself, so the rest
     /// counts from the *last* closing one.
     package static func parse(stat text: String) -> ProcessState? {
-        guard let open = text.firstIndex(of: "("), let close = text.lastIndex(of: ")"),
-            let pid = Int32(text[..<open].filter { $0 != " " })
+        // Members are polled all the time, and bytes split much faster than characters.
+        let bytes = Array(text.utf8)
+        func string(_ field: ArraySlice<UInt8>) -> String { String(decoding: field, as: UTF8.self) }
+        func isSpace(_ byte: UInt8) -> Bool { byte <= UInt8(ascii: " ") }
+        guard let open = bytes.firstIndex(of: UInt8(ascii: "(")),
+            let close = bytes[open...].lastIndex(of: UInt8(ascii: ")")),
+            let pid = Int32(string(bytes[..<open].prefix { !isSpace($0) }))
         else { return nil }
-        let fields = text[text.index(after: close)...].split { $0 == " " || $0.isNewline }
-        guard fields.count > 19, let state = fields[0].first, let parent = Int32(fields[1]),
-            let group = Int32(fields[2]), let ticks = UInt64(fields[19])
+        let fields = bytes[(close + 1)...].split(maxSplits: 20, whereSeparator: isSpace)
+        guard fields.count > 19, let state = string(fields[0]).first,
+            let parent = Int32(string(fields[1])), let group = Int32(string(fields[2])),
+            let ticks = UInt64(string(fields[19]))
         else { return nil }
         return ProcessState(
             pid: pid,
-            command: String(text[text.index(after: open)..<close]),
+            command: string(bytes[(open + 1)..<close]),
             state: state,
             parent: parent,
             group: group,

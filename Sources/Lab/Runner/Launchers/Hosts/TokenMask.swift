@@ -1,3 +1,5 @@
+import LabPlatform
+
 /// Takes tokens out of a member's output, where etcd writes those that it refuses or is slow to apply.
 ///
 /// One that a restarted member has forgotten is still good at the others, and logs end in reports.
@@ -20,7 +22,8 @@ package struct TokenMask: Sendable {
     }
 
     private static func masked(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        guard line.contains("token".utf8) || line.contains("JWT".utf8) else { return line }
+        let mention = line.firstIndex(ofText: "token") ?? line.firstIndex(ofText: "JWT")
+        guard mention != nil else { return line }
         var result = line
         for word in line.split(whereSeparator: { !Self.isOfToken($0) }) {
             // A simple token is sixteen letters, with or without a dot and an index; a JWT begins with `{"`.

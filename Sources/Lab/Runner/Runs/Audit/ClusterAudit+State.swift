@@ -4,6 +4,7 @@ import EtcdAPI
 import EtcdClient
 import FoundationEssentials
 import HTTP
+import LabPlatform
 import NIOCore
 import NIOPosix
 
@@ -85,7 +86,8 @@ extension ClusterAudit {
     private func metrics() async throws -> String? {
         try await self.firstProblem { member, _ in
             let text = try await self.get("/metrics", from: member).text
-            return text.utf8.split(separator: 10).first { $0.contains(Array("_total -".utf8)) }
+            let lines = Array(text.utf8).split(separator: 10)
+            return lines.first { $0.firstIndex(ofText: "_total -") != nil }
                 .map {
                     "\(member.name) has a negative count: \(String(decoding: $0, as: UTF8.self))."
                 }

@@ -4,7 +4,7 @@ import Clusters
 import Experiments
 import Basics
 import ClusterModel
-import Foundation
+import LabPlatform
 import HTTP
 import NIOCore
 import NIOPosix
@@ -16,13 +16,12 @@ struct ResourceSampler {
     private struct Reading {
         let time: Int64
         let pid: Int32?
-        let text: Data
+        let text: ArraySlice<UInt8>
 
         subscript(name: String) -> Double? {
-            guard let start = self.text.range(of: Data("\n\(name) ".utf8))?.upperBound else {
-                return nil
-            }
-            return Double(String(decoding: self.text[start...].prefix { $0 != 10 }, as: UTF8.self))
+            guard let line = self.text.firstIndex(ofText: "\n\(name) ") else { return nil }
+            let value = self.text[line...].dropFirst(name.utf8.count + 2).prefix { $0 != 10 }
+            return Double(String(decoding: value, as: UTF8.self))
         }
 
         func increase(of name: String, since earlier: Reading?) -> Double? {
@@ -83,7 +82,7 @@ struct ResourceSampler {
         return Reading(
             time: self.supervision.session.recorder.clock.now,
             pid: status.process.pid,
-            text: Data(body ?? [])
+            text: ArraySlice(body ?? [])
         )
     }
 

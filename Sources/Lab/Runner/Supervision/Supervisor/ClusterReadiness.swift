@@ -93,9 +93,7 @@ package struct ClusterReadiness: Sendable {
                 missing.remove(ready)
             }
         }
-        if cluster.storeKind.has(.userProgram) {
-            try Self.checkListeners(await self.client.status(), cluster)
-        }
+        try Self.checkListeners(await self.client.status(), cluster)
         try await self.awaitNotice(
             of: members.map(\.process.member),
             hasLeaders: !cluster.lacks.contains(.leader)
@@ -233,9 +231,14 @@ package struct ClusterReadiness: Sendable {
         of members: [MemberStatus],
         in cluster: ResolvedCluster
     ) async throws -> String? {
+        var lastListing = ContinuousClock.now
         while true {
             let status = try await self.client.status()
-            try Self.checkListeners(status, cluster)
+            // The kernel takes milliseconds to list its sockets.
+            if .now - lastListing > .seconds(3) {
+                try Self.checkListeners(status, cluster)
+                lastListing = .now
+            }
             for before in members {
                 guard let member = status[before.process.member],
                     let end = member.process.lastExit
