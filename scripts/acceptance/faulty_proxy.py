@@ -78,8 +78,12 @@ class Refusing(Proxy):
         return body
 
 
+def has_put(transaction: Any) -> bool:
+    return any(response.HasField("response_put") for response in transaction.responses)
+
+
 class Hanging(Proxy):
-    """Holds every response once, from the tenth put on, and notes when puts reach their clients."""
+    """Holds every response once, from the tenth put on, and notes when writes reach their clients."""
 
     def __init__(self, upstream: str, seconds: float) -> None:
         super().__init__(upstream)
@@ -93,7 +97,9 @@ class Hanging(Proxy):
             if self.puts >= 10 and not self.has_hung:
                 self.has_hung = True
                 time.sleep(self.seconds)
-            if method == "Put" and context.is_active():
+            # The canary writes with transactions, which end an outage too.
+            is_write = method == "Put" or (method == "Txn" and has_put(rpc.TxnResponse.FromString(body)))
+            if is_write and context.is_active():
                 self.acknowledged.append(time.monotonic())
         return body
 

@@ -65,7 +65,7 @@ def check(trial: Trial, proxy: Proxy, verdict: dict[str, Any]) -> None:
     if isinstance(proxy, Hanging) and "harnessDelay" not in verdict["undecidedReasons"]:
         outage = max(verdict["writeOutages"], key=lambda one: one["length"])
         length, known = outage["length"] / 1e9, proxy.longest_gap()
-        print(f"  the proxy acknowledged no put for {known:.3f} s, and the lab reports {length:.3f} s")
+        print(f"  the proxy acknowledged no write for {known:.3f} s, and the lab reports {length:.3f} s")
         if abs(length - known) > TOLERANCE + outage["harnessDelay"] / 1e9:
             raise AcceptanceError(f"an outage of {known:.3f} s is reported as {length:.3f} s")
 
