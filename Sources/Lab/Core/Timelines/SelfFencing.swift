@@ -58,14 +58,39 @@ package struct SelfFencing {
             let end = fault.end ?? .max
             return fault.requestedStart <= time && since < end
         }
+        // A power loss cuts the links of a member before it kills the process.
+        let isLosingPower = recent.contains {
+            $0.fault.has(.cutsPower) && $0.resolved.contains(member)
+                && time <= $0.effectiveStart ?? .min
+        }
+        if isLosingPower { return .cutOff }
         let services = Dictionary(grouping: roster, by: \.kind).values.map { $0.map(\.member) }
             .filter { !isPanic || $0.contains(member) }
         let states = recent.flatMap { fault in
-            services.map { Reachability(members: $0, under: recent, at: max(since, fault.start)) }
+            services.flatMap { Self.states(of: $0, under: recent, at: max(since, fault.start)) }
         }
         if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .cutOff }
         let worstCases = states.map { Self.worstCase(of: $0, under: recent) }
         return worstCases.contains { Self.isCutOff(member, from: $0) } ? .possiblyCutOff : nil
+    }
+
+    /// The possible states of a service, since an operation in progress may have stopped any one of its members.
+    private static func states(
+        of service: [String],
+        under faults: [FaultRecord],
+        at time: Int64
+    ) -> [Reachability] {
+        let state = Reachability(members: service, under: faults, at: time)
+        let operations = faults.filter {
+            $0.isOperation && $0.fault.has(.restartsMembers)
+                && $0.window(until: .max).contains(time)
+        }
+        return [state]
+            + operations.flatMap(\.resolved).map { stopped in
+                var state = state
+                state.down.insert(stopped)
+                return state
+            }
     }
 
     /// The state if every degraded link is silent, and every slowed member frozen.

@@ -90,6 +90,32 @@ import Verdicts
         }
     }
 
+    /// The second step takes from 12 s to 14 s to have its effect, and db1 exits in between.
+    @Test(arguments: [
+        ("isolate db3", "upgrade db2", true), ("isolate db2", "upgrade db2", false),
+        ("isolate db3", "move-leader db2", false), ("isolate db3", "power-loss db1", true),
+    ])
+    func `a step in progress can cut a member off`(
+        first: String,
+        second: String,
+        isCutOff: Bool
+    ) throws {
+        let fault = try Fault(parsing: second)
+        let step = FaultRecord(
+            id: 2,
+            fault: fault,
+            resolved: fault.namedMembers,
+            requestedStart: 12 * Self.second,
+            requestedEnd: 15 * Self.second,
+            effectiveStart: 14 * Self.second,
+            effectiveEnd: 15 * Self.second
+        )
+        let history = try self.history(under: first, [])
+        let explanation = SelfFencing(in: history, faults: history.faults + [step])
+            .explanation(forExitOf: "db1", signal: nil, startedAt: 0, at: 13 * Self.second)
+        #expect(explanation == (isCutOff ? .cutOff : nil))
+    }
+
     @Test(arguments: [
         ("IndexError: list index out of range", Int32(1), true),
         ("ConnectionError: no quorum", 1, false),
