@@ -38,7 +38,7 @@ package struct Assessment: Sendable {
             Event(
                 redundancy: Redundancy(after: $0, in: course),
                 lostWrites: judgement.writes(lostBy: $0),
-                takeover: Takeover(after: $0, in: course.program)
+                takeover: Takeover(after: $0, among: course.faults, in: course.program)
             )
         }
         self.notRun = history.events(of: UnsupportedEvent.self).map(\.event)

@@ -8,11 +8,13 @@ package enum Takeover: Sendable, Hashable {
     case notNeeded
     /// The holder acted again after the fault before another instance did, or no instance acted.
     case missing
+    /// Another fault hit the holder too, so the time of the takeover belongs to neither.
+    case shared
     /// The time from the fault's request to the first action of another instance; the longest of all resources.
     case by(instance: String, after: Int64)
 
     /// Nil for a fault on the cluster.
-    init?(after fault: FaultRecord, in program: ProgramCourse) {
+    init?(after fault: FaultRecord, among faults: [FaultRecord], in program: ProgramCourse) {
         guard fault.touches(program.instances) else { return nil }
         let targets = fault.ends
         var holders: [String: String] = [:]
@@ -38,7 +40,14 @@ package enum Takeover: Sendable, Hashable {
         if successors.contains(nil) {
             self = .missing
         } else if let last = successors.compactMap(\.self).max(by: { $0.time < $1.time }) {
-            self = .by(instance: last.instance, after: last.time - fault.requestedStart)
+            let hit = holders.values.filter(targets.contains)
+            let isShared = faults.contains {
+                $0.id != fault.id && $0.touches(hit) && $0.requestedStart < last.time
+                    && fault.requestedStart < $0.end ?? .max
+            }
+            self =
+                isShared
+                ? .shared : .by(instance: last.instance, after: last.time - fault.requestedStart)
         } else {
             self = .notNeeded
         }

@@ -159,6 +159,8 @@ import Verdicts
                 .by(instance: "app2", after: 2_400_000_000), .notNeeded, .missing,
             ]
         )
+        try run.fault("kill app1", on: ["app1"], 2_000..<4_000)
+        #expect(run.report().assessment.events.count { $0.takeover == .shared } == 2)
         #expect(report.clusterOutages.isEmpty)
         #expect(
             report.text(as: .html).contains("#3 pause app2")

@@ -250,6 +250,7 @@ extension Takeover {
     var text: String {
         switch self {
         case .notNeeded: "no holder was hit"
+        case .shared: "overlaps another fault"
         case .missing: "no other instance took over"
         case .by(let instance, let time): "\(instance) took over after \(SpanText.rounded(time))"
         }
