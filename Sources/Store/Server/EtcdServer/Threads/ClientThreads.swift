@@ -1,6 +1,7 @@
 import GRPCTransport
 import NIOCore
 import NIOPosix
+import Platform
 
 /// The event loops that serve the clients' connections, each with its own `ClientService`.
 ///

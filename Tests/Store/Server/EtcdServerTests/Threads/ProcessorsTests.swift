@@ -1,4 +1,4 @@
-import EtcdServer
+import Platform
 import TestSupport
 import Testing
 
