@@ -16,7 +16,7 @@ package struct SimulationBatch: Sendable {
         package var operations = 0
         /// How many histories the sweep could not decide about.
         package var undecided = 0
-        /// What struck whom, and in which phase.
+        /// The faults by kind, role of the target and phase.
         package var coverage = Coverage()
         /// The failed seeds.
         ///
@@ -48,7 +48,7 @@ package struct SimulationBatch: Sendable {
 
     /// Runs all of them.
     ///
-    /// - Parameter tell: Hears of every piece that is done: what came of all so far, and of this one.
+    /// - Parameter tell: Called after each group of seeds, with the results so far and those of the group.
     /// - Returns: What came of them.
     /// - Throws: When a process cannot be started.
     package func run(

@@ -1,6 +1,6 @@
 import Faults
 
-/// How often what struck whom in which phase: what a swarm of runs has tried, and what it has not.
+/// The number of faults in many runs, by kind, role of the target and phase.
 ///
 /// A stroke counts in every phase that its victim is in, so the phases of one stroke may add up to
 /// more than it struck.
