@@ -15,7 +15,7 @@ for_each_host() { parallel --jobs "${#hosts[@]}" --tag --line-buffer --quote "$@
 
 # With -tt, a shard stops when its connection closes.
 for_each_host --joblog "$folder/jobs.log" ssh -tt {} \
-    "tern explore ${*@Q} --shard {#}/${#hosts[@]} --out ${folder@Q}/shard-{#} --resume"
+    "tern explore --shard {#}/${#hosts[@]} --out ${folder@Q}/shard-{#} --resume ${*@Q}"
 # The folders may hold an earlier search, whose verdict must not pass for this one's.
 if cut -f7 "$folder/jobs.log" | grep -qx 64; then
     echo "A shard refused the options, so nothing was merged." >&2

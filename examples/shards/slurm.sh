@@ -12,8 +12,8 @@ rm -f "$folder/refused"
 array=$(sbatch --parsable --job-name=tern-explore --array="1-$shards" --cpus-per-task=2 --requeue \
     --output="$folder/explore-%a.log" --open-mode=append /dev/stdin "$folder" "$shards" "$@" <<'END'
 #!/bin/bash
-tern explore --jobs "$SLURM_CPUS_PER_TASK" "${@:3}" \
-    --shard "$SLURM_ARRAY_TASK_ID/$2" --out "$1/shard-$SLURM_ARRAY_TASK_ID" --resume
+tern explore --jobs "$SLURM_CPUS_PER_TASK" \
+    --shard "$SLURM_ARRAY_TASK_ID/$2" --out "$1/shard-$SLURM_ARRAY_TASK_ID" --resume "${@:3}"
 status=$?
 [ $status != 64 ] || touch "$1/refused"
 exit $status

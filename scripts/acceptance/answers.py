@@ -189,6 +189,9 @@ def searches() -> None:
         findings = timed(f"explore --cluster {name}/cluster.yaml --for 6m --replays 2", 20)["findings"]
         losses = [finding for finding in findings if finding["symptom"] == "lost-write"]
         require(losses and losses[0].get("shrunkTo"), f"no loss of {name} was found and shrunk")
+    require(tern("run redis/lock.yaml")["verdict"] == "holds", "the lock did not survive the loss of its holder")
+    findings = timed("explore redis/lock.yaml --for 5m --replays 2", 20)["findings"]
+    require("exclusive" in [finding["symptom"] for finding in findings], "the lock never had two holders")
     for safe in "zookeeper/cluster.yaml", "patroni/cluster.yaml --flag synchronous=true":
         document = tern(f"explore --cluster {safe} --for 20m --jobs 1")
         require(not document["findings"], f"{safe} has findings; confirm them without Tern")

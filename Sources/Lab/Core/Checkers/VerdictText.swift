@@ -82,7 +82,10 @@ package struct VerdictText: Sendable {
             "\(self.report.operations) operations: \(self.report.ok) ok, \(self.report.failed) failed, "
             + "\(self.report.unknown) unknown"
             + (canary > 0 ? ", with \(canary) of the canary" : "")
-        guard self.wording.history.operations.first?.kind != .values else { return "\(outcomes)." }
+        let history = self.wording.history
+        guard history.subject.hasRevisions, history.operations.first?.kind != .values else {
+            return "\(outcomes)."
+        }
         return "\(outcomes); highest revision \(self.report.highestRevision), "
             + "with \(self.report.gaps) created by operations with an unknown outcome."
     }

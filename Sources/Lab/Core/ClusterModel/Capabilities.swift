@@ -104,6 +104,26 @@ package final class Capabilities: Sendable {
         }
     }
 
+    /// The reason why a step cannot have the key `duringFaults`; nil if it can.
+    package func obstacle(toOverlapping fault: Fault) -> String? {
+        guard self.cluster.plannedService != nil else {
+            return "that is only for systems; an operation on a store needs just a quorum"
+        }
+        guard !fault.isForced else {
+            return "--force already starts it at once; remove one of them"
+        }
+        let commands: [MaintenanceKey]
+        switch fault.operation {
+        case .upgrade, .downgrade, .rollingRestart: commands = []
+        // Only the list shows whether a command that failed has taken effect.
+        case .add: commands = [.members]
+        case .remove, .replace: commands = [.members, .caughtUp]
+        default:
+            return "that is only for add, remove, replace, upgrade, downgrade and restart --rolling"
+        }
+        return commands.lazy.compactMap { self.lack(of: .command($0)) }.first
+    }
+
     /// Of the cluster file's services, only apiservers behind an endpoint have proxies.
     private func obstacle(toServiceLinks link: LinkFault, of targets: [Target]) -> String? {
         let apiservers = self.cluster.proxiedAPIServers.map(Target.member)

@@ -149,3 +149,10 @@ extension ResolvedCluster {
         return own.filter { !$0.1.isEmpty }.map(EnvironmentVariable.init) + self.systemVariables
     }
 }
+
+extension ResolvedCluster {
+    /// Whether a program is cut off at proxies of its own, and not in a network namespace of its own.
+    ///
+    /// The lab does not know a system's ports, and its members may redirect their clients.
+    package var proxiesInstances: Bool { self.system == nil }
+}

@@ -5,7 +5,7 @@ extension LabDelay: RunEvent {
     package static let eventName = "delay"
     /// Half the time after which an etcd that is left as it is calls an election: shorter delays cost
     /// no more than their own length, and any machine that does other things has them.
-    private static let lengthMax: Int64 = 500_000_000
+    package static let lengthMax: Int64 = 500_000_000
 
     /// The event that tells of it; its time is one of the run's clock.
     package var event: LabEvent { self.event(at: self.time) }

@@ -74,10 +74,12 @@ extension Judgement {
             self.course.history.operations.count { !$0.isCanary },
             "operation"
         )
+        let extent =
+            self.course.history.operations.isEmpty ? "without a workload" : "in \(operations)"
         let met =
             count == 0
-            ? "no violation was found in \(operations)."
-            : "\(count) of \(Figures.quantity(count, "expectation")) met in \(operations)."
+            ? "no violation was found \(extent)."
+            : "\(count) of \(Figures.quantity(count, "expectation")) met \(extent)."
         let effects = FaultEffects(self.course.faults)
         let completed = effects.operationSummary ?? ""
         let withoutSteps = self.course.availability?.summary ?? "No fault was injected."

@@ -99,7 +99,8 @@ package final class Judgement: Sendable {
         Self.checkAgreement(in: course, held: expectations, &outcome)
         outcome.weigh(history, least: expectations.operationsMin, results: results)
         // Each undecided check is a reason for doubt, unless nothing at all was answered.
-        for result in results where result.status == .inconclusive && checks.sweep.ok > 0 {
+        let lacksAnswers = checks.sweep.ok == 0 && expectations.operationsMin > 0
+        for result in results where result.status == .inconclusive && !lacksAnswers {
             outcome.doubt(.expectation, result.statement)
         }
         outcome.requireFinalReads(in: history)

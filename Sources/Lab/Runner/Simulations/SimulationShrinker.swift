@@ -48,12 +48,14 @@ package struct SimulationShrinker: Sendable {
         var (search, runs) = (ShrinkSearch(smallest: self.shape), self.runs)
         defer { (self.shape, self.runs) = (search.smallest, runs) }
         try await search.shrink(by: self.steps.map { step in { start.proposals(step, from: $0) } })
-        { shape in
-            guard runs < start.budget.total else { return nil }
-            runs += 1
-            guard try await start.attempt(shape) == start.property else { return false }
-            tell(shape)
-            return true
+        { shapes in
+            for shape in shapes.prefix(max(0, start.budget.total - runs)) {
+                runs += 1
+                guard try await start.attempt(shape) == start.property else { continue }
+                tell(shape)
+                return shape
+            }
+            return nil
         }
     }
 

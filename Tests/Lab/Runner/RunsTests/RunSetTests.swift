@@ -114,10 +114,14 @@ extension Shell {
         }
         let needed = culprits.map { experiment.steps[$0].fault }
         var runs = 0
-        let small = try await experiment.shrunk(attempts: 1) { proposal in
-            runs += 1
-            #expect(proposal.steps.allSatisfy { (0..<proposal.duration).contains($0.at) })
-            return proposal.clients > 1 && needed.allSatisfy(proposal.steps.map(\.fault).contains)
+        let small = try await experiment.shrunk(attempts: 1) { next in
+            while let proposal = next() {
+                runs += 1
+                #expect(proposal.steps.allSatisfy { (0..<proposal.duration).contains($0.at) })
+                let hasCulprits = needed.allSatisfy(proposal.steps.map(\.fault).contains)
+                if proposal.clients > 1, hasCulprits { return proposal }
+            }
+            return nil
         }
         #expect(small.steps.map(\.fault) == needed)
         #expect(small.clients == 3 && small.duration < 7_000_000_000 && runs < 70)

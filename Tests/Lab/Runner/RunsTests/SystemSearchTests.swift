@@ -50,6 +50,24 @@ import Verdicts
         #expect(Set(steps.map(\.fault.kind)).intersection(FaultKind.operations) == [.moveLeader])
     }
 
+    @Test func `twenty seeds draw every kind of partition`() throws {
+        let kinds = Set(
+            try self.draws(service: "members: 5, role: [cat]").flatMap(\.steps).map(\.fault.kind)
+        )
+        #expect(kinds.isSuperset(of: [.cut, .split, .bridge, .ring, .blackhole, .isolate]))
+    }
+
+    @Test(arguments: [false, true])
+    func `members change during a fault only if the lab can list them`(_ hasList: Bool) throws {
+        let key = hasList ? ", members: [cat]" : ""
+        let draws = try self.draws(
+            service: "maintenance: {add: [cat], remove: [cat], caughtUp: [cat]\(key)}"
+        )
+        let overlaps = draws.map(\.steps).filter { $0.last?.isDuringFaults == true }
+        #expect(overlaps.isEmpty != hasList)
+        #expect(overlaps.allSatisfy { $0[0].at < $0[1].at && $0[1].at < $0[0].end ?? 0 })
+    }
+
     @Test func `a lone member gets no step that needs another`() throws {
         let draws = try self.draws(
             service: "members: 1, role: [cat], maintenance: {moveLeader: [cat]}"

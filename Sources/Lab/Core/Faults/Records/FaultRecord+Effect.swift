@@ -17,6 +17,14 @@ extension FaultRecord {
         self.isUnverified && self.probes.contains { $0.mark == .skipped }
     }
 
+    /// Whether one of these, other than an operation, was active at its start.
+    package func beganUnderFault(among records: [FaultRecord]) -> Bool {
+        records.contains {
+            $0.fault.operation == nil && $0.requestedStart < self.requestedStart
+                && self.requestedStart < $0.effectiveEnd ?? .max
+        }
+    }
+
     public var missedItsCondition: Bool { self.probes.contains { $0.mark == .missedCondition } }
 
     /// Replaces the probes that were prevented by later ones of the same phase and name.

@@ -11,12 +11,19 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
     /// The seed of its random targets, such as `@any`; nil until the run is planned.
     public var seed: UInt64?
     public var condition: FaultCondition?
+    /// True for an operation that starts although other members are down or cut off.
+    public var isDuringFaults: Bool?
 
     public init(at: Int64, fault: Fault, duration: Int64? = nil, isOptional: Bool = false) {
         self.at = at
         self.fault = fault
         self.duration = duration
         self.isOptional = isOptional
+    }
+
+    package var origin: FaultOrigin {
+        if self.isDuringFaults == true { return .overlap }
+        return self.condition == nil ? .request : .condition
     }
 
     /// When it is healed; nil at the end of the run.
@@ -27,8 +34,9 @@ extension ScheduledFault: CustomStringConvertible {
     /// One line for people: `at 5s: kill @leader for 4s`.
     public var description: String {
         let length = self.duration.map { " for \(SpanText.print($0))" } ?? ""
-        return
-            "at \(SpanText.print(self.at))\(self.condition.map { ", when \($0)" } ?? ""): \(self.fault)\(length)"
+        let condition = self.condition.map { ", when \($0)" } ?? ""
+        let overlap = self.isDuringFaults == true ? ", during faults" : ""
+        return "at \(SpanText.print(self.at))\(condition)\(overlap): \(self.fault)\(length)"
     }
 }
 

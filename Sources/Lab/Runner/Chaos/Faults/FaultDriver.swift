@@ -10,6 +10,9 @@ package protocol FaultDriver: Sendable {
     /// Throws if the cluster's state does not allow the fault; `FaultNotReady` if it may be possible later.
     func check(_ fault: Fault, _ action: FaultAction) async throws
 
+    /// Learns why the fault is injected, before the first check.
+    func note(_ origin: FaultOrigin) async
+
     /// Injects the fault. If this throws, `undo` follows.
     func apply(_ fault: ActiveFault) async throws
 
@@ -32,6 +35,8 @@ package protocol FaultDriver: Sendable {
 
 extension FaultDriver {
     package func widen(_ action: FaultAction) async -> FaultAction { action }
+
+    package func note(_ origin: FaultOrigin) async {}
 
     package func review(_ fault: ActiveFault) async -> [ProbeResult] { [] }
 }

@@ -14,12 +14,14 @@ extension FaultInjector {
         _ fault: Fault,
         seed: UInt64,
         patience: Duration,
-        holder: String?
+        holder: String?,
+        origin: FaultOrigin
     ) async throws -> (driver: any FaultDriver, action: FaultAction, requested: Int64) {
         if let obstacle = self.capabilities?.obstacle(to: fault) {
             throw ChaosError(.unusable, "\(fault)", obstacle)
         }
         let driver = try self.driver(for: fault)
+        await driver.note(origin)
         let deadline = ContinuousClock.now + patience
         while true {
             let requested = MonotonicClock.now()
@@ -85,7 +87,7 @@ extension FaultInjector {
     }
 
     private func basicDriver(for fault: Fault) throws -> any FaultDriver {
-        if let link = fault.link,
+        if let link = fault.link, self.cluster?.proxiesInstances != false,
             fault.targets.contains(where: { self.capabilities?.isService($0) == true })
         {
             return InstanceLinkDriver(effect: link.effect, proxies: self.proxies, units: self.units)

@@ -89,6 +89,9 @@ package actor FaultInjector {
     /// The faults that are not healed, by number.
     package var activeRecords: [FaultRecord] { self.active.map(\.record) }
 
+    /// Whether a fault is active that will end by itself.
+    package var hasTimedFault: Bool { self.active.contains { $0.duration != nil } }
+
     /// Does a fault and returns when it is known whether it bites.
     ///
     /// - Parameters:
@@ -118,7 +121,8 @@ package actor FaultInjector {
             fault,
             seed: seed,
             patience: patience,
-            holder: holder
+            holder: holder,
+            origin: origin
         )
         self.lastID += 1
         var record = FaultRecord(

@@ -6,7 +6,7 @@ import Faults
 import Platform
 
 extension ClusterNetwork: PacketNetwork {
-    private var rules: PacketRules { PacketRules(cluster: self.cluster) }
+    private var rules: PacketRules { PacketRules(cluster: self.cluster, instances: self.instances) }
 
     func filter(at member: ResolvedMember?) throws -> PacketFilter {
         try self.packetFilter(of: member)
@@ -75,7 +75,7 @@ extension ClusterNetwork: PacketNetwork {
     /// The filters that send the packets of these links to the relay.
     func redirects(for links: [Link]) -> Set<PacketRedirect> {
         var redirects: Set<PacketRedirect> = []
-        for link in links {
+        for link in self.rules.includingInstances(links) {
             let sender = self.rules.member(link.source)?.networkNumber
             for source in self.rules.addresses(inNamespaceOf: link.source) {
                 for target in self.rules.addresses(inNamespaceOf: link.target) {
@@ -93,7 +93,7 @@ extension ClusterNetwork: PacketNetwork {
     /// Without `CONFIG_INET_DIAG_DESTROY`, `ss -K` aborts none, and the probe reports no effect.
     func reset(_ links: [Link]) async throws -> Int {
         var count = 0
-        for link in links {
+        for link in self.rules.includingInstances(links) {
             let others = self.rules.addresses(inNamespaceOf: link.target)
             guard let member = self.rules.member(link.source), !others.isEmpty else { continue }
             let peers = others.map { "dst \($0)" }.joined(separator: " or ")

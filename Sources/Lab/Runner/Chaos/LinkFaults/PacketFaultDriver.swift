@@ -33,12 +33,19 @@ package actor PacketFaultDriver: LinkDriver {
 
     private var namespaces: ClusterNetwork? { self.network as? ClusterNetwork }
     private var rules: PacketRules {
-        get async { PacketRules(cluster: await self.network.cluster, routes: self.routes) }
+        get async {
+            PacketRules(
+                cluster: await self.network.cluster,
+                routes: self.routes,
+                instances: await self.namespaces?.instances ?? []
+            )
+        }
     }
 
     package func widen(_ action: FaultAction) async -> FaultAction {
         var action = action
-        action.links = await self.rules.widened(action.links)
+        let rules = await self.rules
+        action.links = rules.widened(rules.withoutLinksAmongClients(action.links))
         return action
     }
 
@@ -72,6 +79,7 @@ package actor PacketFaultDriver: LinkDriver {
     /// The rules for each host, with one of its members.
     private func matches(for links: [Link]) async -> [(ResolvedMember?, [PacketMatch])] {
         let rules = await self.rules
+        let links = rules.includingInstances(links)
         var hosts: [(ResolvedMember?, [PacketMatch])] = []
         // A second rule for the same packets would raise their loss.
         for link in links where !links.contains(where: { $0 != link && $0.covers(link) }) {
@@ -127,7 +135,7 @@ package actor PacketFaultDriver: LinkDriver {
                     let count = try? await self.network.filter(at: member).ruleCount(for: fault.id),
                     count < expected
                 else { return nil }
-                if let member, await self.network.cluster[member.name] == nil { return nil }
+                if let member, await self.rules.member(.member(member.name)) == nil { return nil }
                 return "its nftables rules at \(member?.name ?? "the clients") were deleted"
             }
         }

@@ -9,9 +9,29 @@ struct PacketRules {
     let cluster: ResolvedCluster
     /// The routes between hosts, by the dialling member and the host name in the peer URL.
     var routes: [String: [String: [PacketFilter.Route]]] = [:]
+    /// The instances of programs that have their own network namespaces.
+    var instances: [ResolvedMember] = []
 
     func member(_ end: LinkEnd) -> ResolvedMember? {
-        if case .member(let name) = end { self.cluster[name] } else { nil }
+        guard case .member(let name) = end else { return nil }
+        return self.cluster[name] ?? self.instances.first { $0.name == name }
+    }
+
+    /// Adds the same links of each instance to those of all clients, since instances are clients too.
+    func includingInstances(_ links: [Link]) -> [Link] {
+        let ends = self.instances.map { LinkEnd.member($0.name) }
+        var all = links
+        for link in links {
+            if link.source == .clients { all += ends.map { Link(from: $0, to: link.target) } }
+            if link.target == .clients { all += ends.map { Link(from: link.source, to: $0) } }
+        }
+        return all
+    }
+
+    /// An instance is cut off only from members, and not from the other clients.
+    func withoutLinksAmongClients(_ links: [Link]) -> [Link] {
+        let clients = self.instances.map { LinkEnd.member($0.name) } + [.clients]
+        return links.filter { !clients.contains($0.source) || !clients.contains($0.target) }
     }
 
     /// The addresses of the connections that a member dials to a peer.
@@ -66,7 +86,7 @@ struct PacketRules {
     /// The addresses of an end with `links: netns`, the first of which probes use; none for a removed member.
     func addresses(inNamespaceOf end: LinkEnd) -> [String] {
         switch end {
-        case .member(let name): self.cluster[name].map { [$0.host] } ?? []
+        case .member: self.member(end).map { [$0.host] } ?? []
         case .client(let number): [NamespaceAddress.client(number)]
         case .clients: [ClusterNetwork.hubAddress, ClusterNetwork.clientAddresses]
         }

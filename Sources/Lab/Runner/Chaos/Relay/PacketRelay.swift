@@ -65,6 +65,7 @@ final class PacketRelay: SocketUser {
         for member in await self.network.cluster.members {
             self.ends[member.host] = .member(member.name)
         }
+        for instance in await self.network.instances { self.ends[instance.host] = .clients }
         let wanted = await self.network.redirects(for: self.fabric.delayedLinks)
         let stale = self.filters.filter { !wanted.contains($0.key) }
         if !stale.isEmpty {

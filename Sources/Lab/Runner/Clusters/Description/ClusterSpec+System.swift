@@ -70,6 +70,9 @@ extension ClusterSpec {
             if group.reportsTerms ?? false, !group.hasRoles {
                 problems.append(self.problem("\(path).terms", "terms needs the key role"))
             }
+            if group.roleSource == .client, system.client.command.isEmpty {
+                problems.append(self.problem("\(path).role", "role: client needs system.client"))
+            }
             if index > 0, group.quorum != nil {
                 problems.append(
                     self.problem("\(path).quorum", "only the first service can have a quorum")

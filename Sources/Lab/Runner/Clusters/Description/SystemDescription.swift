@@ -29,10 +29,9 @@ package enum SystemDescription {
         keys.add(
             "client",
             ServiceDescription.words,
-            required: true,
-            "The program that performs the lab's operations, with its arguments.",
+            "The program that performs the lab's operations, with its arguments. Only runs with workload: none can do without.",
             read: { $0.client.command = $1.words },
-            write: { .strings($0.client.command) }
+            write: { $0.client.command.isEmpty ? nil : .strings($0.client.command) }
         )
         keys.add(
             "directory",

@@ -64,6 +64,7 @@ extension Experiment {
             )
         }
         try self.checkOperations(of: schedule, on: cluster)
+        try self.checkOverlaps(in: schedule, capabilities)
         try self.checkWorkload(under: schedule, on: cluster)
     }
 
@@ -102,6 +103,26 @@ extension Experiment {
         }
     }
 
+    private func checkOverlaps(in schedule: FaultSchedule, _ capabilities: Capabilities) throws {
+        for step in schedule.steps where step.isDuringFaults == true {
+            var obstacle = capabilities.obstacle(toOverlapping: step.fault)
+            let endless = schedule.steps.first {
+                $0.at <= step.at && $0.duration == nil && !$0.fault.isInstant
+            }
+            if self.isSequential {
+                obstacle = "the steps of a sequential schedule do not overlap"
+            } else if let endless, step.fault.has(.discardsData) {
+                obstacle =
+                    obstacle
+                    ?? "it deletes data only after the heal, so \"\(endless.fault)\" needs the key for"
+            }
+            guard let obstacle else { continue }
+            throw UnfitExperiment(
+                description: "\"\(step.fault)\" has duringFaults, but \(obstacle)"
+            )
+        }
+    }
+
     private func checkStores(
         _ stores: [(kind: String?, binary: String?)],
         on cluster: ResolvedCluster
@@ -124,7 +145,7 @@ extension Experiment {
 
     private func checkWorkload(under schedule: FaultSchedule, on cluster: ResolvedCluster) throws {
         try self.checkAPIWorkload(on: cluster)
-        if self.clients < self.workload.kinds.count {
+        if self.hasWorkload, self.clients < self.workload.kinds.count {
             throw UnfitExperiment(
                 description: "the workload needs a client for each kind of its mix"
             )

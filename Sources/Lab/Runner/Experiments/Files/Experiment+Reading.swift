@@ -102,6 +102,7 @@ extension Experiment {
     }
 
     mutating func readWorkload(_ value: YAMLValue, _ problems: inout [YAMLProblem]) {
+        guard value.string != Self.noWorkload else { return self.dropWorkload() }
         self.use(ExperimentDescription.workload.read(value, over: self.workload, &problems))
         // Which actions there are follows from the kind, if that was understood.
         let isKindKnown = value["kind"].map { $0.string != nil } ?? true

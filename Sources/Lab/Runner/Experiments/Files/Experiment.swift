@@ -33,6 +33,8 @@ package struct Experiment: Sendable, Hashable {
     /// Whether each step waits until the cluster has recovered from the one before it.
     package var isSequential = false
     package var workload = WorkloadOptions()
+    /// False if only the user's programs send requests.
+    package var hasWorkload = true
     /// Whether the requests go to etcd's API, as opposed to a client program.
     package var hasEtcdAPI = true
     /// How many operations the clients together begin in a second.
@@ -83,9 +85,14 @@ package struct Experiment: Sendable, Hashable {
     /// Whether it is an assessment, or has at least two minutes of load.
     package var isLong: Bool { self.disturbance == .assessment || self.duration >= 120_000_000_000 }
 
-    /// The length of the load, which a sequential schedule extends.
+    /// Whether the load goes on until its steps have finished, however long they take.
+    package var extendsLoad: Bool {
+        self.isSequential || self.steps.contains { $0.isDuringFaults == true }
+    }
+
+    /// The length of the load, for people.
     package var durationText: String {
-        let waits = self.isSequential && !self.steps.isEmpty
+        let waits = self.extendsLoad && !self.steps.isEmpty
         return SpanText.print(self.duration) + (waits ? " plus recovery time" : "")
     }
 
@@ -111,7 +118,7 @@ package struct Experiment: Sendable, Hashable {
         expectations.progress = expectations.lostAcks != nil
         expectations.adoptReadRules(of: self.workload)
         let asked = self.rate * Double(self.duration) / 1e9
-        expectations.operationsMin = max(1, min(100, Int(asked / 10)))
+        expectations.operationsMin = self.hasWorkload ? max(1, min(100, Int(asked / 10))) : 0
         return expectations
     }
 }

@@ -120,17 +120,23 @@ package enum ExperimentDescription {
         )
         keys.add(
             "workload",
-            Self.workload.shape,
-            "The client workload.",
+            .either([Self.workload.shape, .choice([Experiment.noWorkload])]),
+            "The client workload, or none to test only a program on a system.",
             check: { $0.readWorkload($1, &$2) },
-            write: { Self.workload.document($0.workload) }
+            write: {
+                $0.hasWorkload
+                    ? Self.workload.document($0.workload) : .string(Experiment.noWorkload)
+            }
         )
         keys.add(
             "rate",
             .number(0.1...1_000_000),
             "Operations started per second, across all clients. Default: 200.",
             read: { $0.rate = $1.number ?? $0.rate },
-            write: { Int64(exactly: $0.rate).map(JSONText.integer) ?? .number($0.rate) }
+            write: {
+                guard $0.hasWorkload else { return nil }
+                return Int64(exactly: $0.rate).map(JSONText.integer) ?? .number($0.rate)
+            }
         )
         keys.add(
             "clients",
@@ -138,7 +144,7 @@ package enum ExperimentDescription {
             "The number of clients, each with at most one operation in flight. Default:"
                 + " 6.",
             read: { $0.clients = $1.integer ?? $0.clients },
-            write: { .integer($0.clients) }
+            write: { $0.hasWorkload ? .integer($0.clients) : nil }
         )
         keys.add(
             "clientTimeout",
@@ -438,6 +444,13 @@ package enum ExperimentDescription {
                 + " that time, or if its condition is never met. Default: false, which makes such a run inconclusive.",
             read: { $0?.isOptional = $1.boolean ?? false },
             write: { $0.isOptional ? .boolean(true) : nil }
+        )
+        keys.add(
+            "duringFaults",
+            .boolean,
+            "Whether a change of a system's members or version starts while other members are down or cut off. Default: false, which waits for them.",
+            read: { $0?.isDuringFaults = $1.boolean },
+            write: { $0.isDuringFaults.map(JSONText.boolean) }
         )
     }
 

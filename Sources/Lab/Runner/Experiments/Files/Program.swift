@@ -1,7 +1,7 @@
 import Launchers
 package import ClusterModel
 import Clusters
-import Faults
+package import Faults
 import Platform
 import TerminalText
 import Verdicts
@@ -24,6 +24,12 @@ package struct Program: Sendable, Hashable {
 extension Experiment {
     /// The names of all programs' instances.
     package var instances: [String] { self.programs.flatMap(\.names) }
+
+    /// Whether a fault cuts one of the instances off from members.
+    package func cutsOffInstance(_ fault: Fault) -> Bool {
+        fault.link != nil
+            && fault.targets.contains { $0.needsProgram || self.instances.contains("\($0)") }
+    }
 
     /// Applies the command line's program, and refuses an experiment that does not fit its programs.
     mutating func adaptToPrograms(_ options: RunPlan.Options) throws {

@@ -17,12 +17,19 @@ extension Experiment {
     package mutating func adapt(to system: ReplicatedSystem?) throws(UnfitExperiment) {
         defer { self.workload.weights = self.workload.resolvedWeights }
         try self.resolveSettings(declared: system?.settings ?? [])
+        if !self.hasWorkload { try self.checkWithoutWorkload(on: system) }
         try self.resolveIsolation()
         guard let system else {
             guard self.workload.kind.model(hasEtcdAPI: true) == nil else { return }
             throw UnfitExperiment(
                 description:
                     "the workload \"\(self.workload.kind.rawValue)\" needs a cluster file with a system"
+            )
+        }
+        if self.hasWorkload, system.client.command.isEmpty {
+            throw UnfitExperiment(
+                description:
+                    "a workload needs the key system.client in the cluster file; to test only a program, set workload: none"
             )
         }
         var plain = WorkloadOptions(
@@ -45,7 +52,7 @@ extension Experiment {
         if let problem = plain.problem {
             throw UnfitExperiment(description: "on a system, \(problem)")
         }
-        guard model.countsLostWrites || self.expectations.linearizable else {
+        guard model.countsLostWrites || self.expectations.linearizable || !self.hasWorkload else {
             throw UnfitExperiment(
                 description:
                     "without linearizable, nothing checks the registers of a system; use the workload \"set\""
@@ -57,6 +64,13 @@ extension Experiment {
                     "clientPinning names \(name), but clients belong to the members of the first service"
             )
         }
+        try self.checkRoles(of: system)
+        self.hasEtcdAPI = false
+        self.workload = plain
+        self.expectations.agreement = false
+    }
+
+    private func checkRoles(of system: ReplicatedSystem) throws(UnfitExperiment) {
         let limitsElections =
             self.expectations.newLeaderWithin != nil
             || self.expectations.percentiles.contains { $0.subject == .newLeaderWithin }
@@ -72,8 +86,5 @@ extension Experiment {
                 description: "leaderOverlap needs the key role in a service of \(system.name)"
             )
         }
-        self.hasEtcdAPI = false
-        self.workload = plain
-        self.expectations.agreement = false
     }
 }

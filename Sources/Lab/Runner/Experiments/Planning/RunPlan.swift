@@ -257,7 +257,7 @@ extension RunPlan.Options {
     }
 
     /// The experiment and its cluster, with the command line applied to both.
-    mutating func experimentAndCluster() throws -> (Experiment, ClusterSpec) {
+    package mutating func experimentAndCluster() throws -> (Experiment, ClusterSpec) {
         var experiment = try self.experiment()
         experiment.clusterFile = try self.cluster.map(RunPlan.clusterFile) ?? experiment.clusterFile
         let written = try ClusterSpec.load(experiment.clusterFile).launched(by: self.launcher)
@@ -322,12 +322,20 @@ extension RunPlan.Options {
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
         for setting in self.settings { words += ["--setting", "\(setting)"] }
         if let check = self.endpointCheck { words += ["--endpoint-check", check.rawValue] }
+        words += self.programOptions
+        if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
+        return words + more + self.programCommand
+    }
+
+    package var programOptions: [String] {
+        var words: [String] = []
         if let instances = self.instances { words += ["--instances", "\(instances)"] }
         if let ready = self.ready { words += ["--ready", ready] }
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
-        if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
-        return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
+        return words
     }
+
+    package var programCommand: [String] { self.program.isEmpty ? [] : ["--"] + self.program }
 }
 
 extension Experiment {

@@ -23,7 +23,8 @@ extension ProcessLauncher {
     package func install(
         _ service: Service,
         environment: [String: String],
-        forwardsLines: Bool = false
+        forwardsLines: Bool = false,
+        namespace: NetworkNamespace? = nil
     ) throws {
         let service = try service.located()
         let text = """
@@ -50,6 +51,7 @@ extension ProcessLauncher {
         try self.install(own)
         self.members[service.name]?.readiness = service.readiness
         self.members[service.name]?.forwardsLines = forwardsLines
+        self.members[service.name]?.namespace = namespace
     }
 
     /// Adds a service that has a rendered unit.

@@ -5,6 +5,7 @@ package import ClusterModel
 ///
 ///     127.1.0.N       client cN of a run, in the hub
 ///     127.2.0.N       member N, for its peers and clients
+///     127.2.240.N     an instance of a program that is to be cut off from a system
 ///     127.3.0.N       member N, for the supervisor; no fault matches this address
 ///     127.3.255.254   the bridge, and so all other clients
 ///
@@ -12,6 +13,7 @@ package import ClusterModel
 package actor ClusterNetwork {
     package static let hubAddress = "127.3.255.254"
     package static let clientAddresses = "127.1.0.0/16"
+    private static let firstInstanceNumber = 240 * 256 + 1
 
     package private(set) var cluster: ResolvedCluster
     private let hub: NetworkNamespace
@@ -20,6 +22,9 @@ package actor ClusterNetwork {
     ///
     /// A removed member keeps its namespace, since active faults have rules there.
     private var namespaces: [Int: NetworkNamespace] = [:]
+
+    /// The instances with namespaces of their own, each described like a member.
+    package private(set) var instances: [ResolvedMember] = []
 
     init(_ cluster: ResolvedCluster, runtimeDirectory: String) async throws {
         guard NetworkHub.isInside else {
@@ -45,19 +50,34 @@ package actor ClusterNetwork {
                 continue
             }
             let host = self.hostNames == nil ? nil : try HostNamespace(name: member.name)
-            let namespace = try NetworkNamespace.create(host: host)
-            let goal = "connecting \(member.name) to the bridge"
-            try await self.hub.shell.run(
-                "ip link add member\(number) master hub up type veth"
-                    + " peer name eth0 \(Self.singlePackets) netns \(namespace.path)",
-                for: goal
-            )
-            try await self.hub.shell.run(PacketRedirect.preparing("member\(number)"), for: goal)
-            try namespace.routeLoopbackAddresses(through: "eth0")
-            try await namespace.shell.run(Self.memberSetup(number), for: goal)
-            self.namespaces[number] = namespace
+            try await self.connect(member.name, as: number, host: host)
         }
         self.cluster = cluster
+    }
+
+    /// Gives an instance of a program a namespace, and so an address that faults can match.
+    package func connect(instance name: String) async throws -> NetworkNamespace {
+        let number = Self.firstInstanceNumber + self.instances.count
+        var instance = self.cluster.replicas[0]
+        instance.name = name
+        instance.place(inNamespace: number)
+        self.instances.append(instance)
+        try await self.connect(name, as: number, host: nil)
+        return try self.namespace(of: instance)
+    }
+
+    private func connect(_ name: String, as number: Int, host: HostNamespace?) async throws {
+        let namespace = try NetworkNamespace.create(host: host)
+        let goal = "connecting \(name) to the bridge"
+        try await self.hub.shell.run(
+            "ip link add member\(number) master hub up type veth"
+                + " peer name eth0 \(Self.singlePackets) netns \(namespace.path)",
+            for: goal
+        )
+        try await self.hub.shell.run(PacketRedirect.preparing("member\(number)"), for: goal)
+        try namespace.routeLoopbackAddresses(through: "eth0")
+        try await namespace.shell.run(Self.memberSetup(number), for: goal)
+        self.namespaces[number] = namespace
     }
 
     /// A member's namespace, or with nil the hub.
@@ -74,7 +94,9 @@ package actor ClusterNetwork {
     }
 
     /// A number for a new member, whose addresses no rule of an active fault can match.
-    package var unusedNumber: Int { (self.namespaces.keys.max() ?? 0) + 1 }
+    package var unusedNumber: Int {
+        (self.namespaces.keys.filter { $0 < Self.firstInstanceNumber }.max() ?? 0) + 1
+    }
 
     /// With segmentation offload, a rule would drop up to 64 KiB as one packet.
     private static let singlePackets = "gso_max_segs 1"

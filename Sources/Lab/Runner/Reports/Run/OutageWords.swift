@@ -128,7 +128,7 @@ package struct OutageWords {
 
     /// The errors, most frequent first.
     func errors(_ outage: FaultOutage) -> [String] {
-        if outage.errors.isEmpty { return ["none"] }
+        if outage.errors.isEmpty { return [self.report.history.operations.isEmpty ? "-" : "none"] }
         var parts = outage.errors.prefix(3).map { error in
             let meaning = error.outcome == .info ? "unknown" : "failed"
             return "\(Figures.count(error.count)) \(meaning): \(ErrorName.text(error.error))"
@@ -171,9 +171,8 @@ extension RunReport {
     package var outageNotes: [String] {
         var notes: [String] = []
         if self.history.program != nil, !self.clusterOutages.isEmpty {
-            notes.append(
-                "These figures describe the cluster and the built-in workload, not your program."
-            )
+            let load = self.history.operations.isEmpty ? "" : " and the built-in workload"
+            notes.append("These figures describe the cluster\(load), not your program.")
         }
         if let gap = self.judgement.course.program.longestGap {
             let length = SpanText.rounded(gap.length)

@@ -73,7 +73,7 @@ package struct FaultSample: Sendable, Codable {
 package struct RunSample: Sendable, Codable {
     /// The run's directory, relative to the set's; nil if it was deleted.
     package var directory: String?
-    /// The number of its directory in a search, whose runs end in any order.
+    /// The number of its directory in a set whose runs end in any order.
     package var number: Int?
     /// The seed from which a search drew it.
     package var seed: UInt64?

@@ -28,6 +28,8 @@ package struct RunSet: Sendable, Codable {
     package var findings: [SearchFinding]?
     /// The number of faults of each kind that took effect in a search; nil for other sets and older files.
     package var faultCounts: [String: Int]?
+    /// The kinds of fault that the clusters of a search support; nil for other sets and older files.
+    package var faultKinds: [String]?
     /// Nil for other sets, merged searches and older files.
     package var search: SearchRecord?
     /// The numbers of the shards that a merged search lacks, and of those that did not run all their seeds.
@@ -68,6 +70,16 @@ package struct RunSet: Sendable, Codable {
             counts[kind ?? sample.fault, default: 0] += 1
         }
         self.faultCounts = counts
+    }
+
+    /// Whether it has the files of at least this many inconclusive runs; it looks no further than that.
+    package func keepsInconclusiveRuns(_ count: Int) -> Bool {
+        var missing = count
+        for run in self.runs where run.verdict == .inconclusive && run.directory != nil {
+            missing -= 1
+            if missing == 0 { return true }
+        }
+        return false
     }
 
     /// Whether its runs are the attempts of `tern shrink`, whose number is not planned.

@@ -41,7 +41,9 @@ struct SearchReport: SetResult {
             && !self.set.runs.contains { $0.verdict == .violated }
         let tally =
             self.set.tally
-            + (hasOnlyAuditFindings ? " A finding of the audit changes no run's verdict." : "")
+            + (hasOnlyAuditFindings
+                ? " A failed check of the audit, or a crash at a start or under a fault, is a finding that changes no run's verdict."
+                : "")
         return [found] + self.gaps + [tally] + (damaged == 0 ? [] : [ignored])
     }
 
@@ -65,7 +67,9 @@ struct SearchReport: SetResult {
     }
 
     var table: [String] { [] }
-    var paragraphs: [String] { [self.faultSummary].compactMap(\.self) + self.set.notes }
+    var paragraphs: [String] {
+        [self.faultSummary, self.untestedKinds].compactMap(\.self) + self.set.notes
+    }
 
     /// The most frequent kind comes first.
     private var faultSummary: String? {
@@ -74,6 +78,12 @@ struct SearchReport: SetResult {
         let sorted = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
         let kinds = sorted.map { "\($0.key) \(Figures.count($0.value))" }
         return "Faults that took effect: \(kinds.joined(separator: ", "))."
+    }
+
+    private var untestedKinds: String? {
+        guard let counts = self.set.faultCounts, let kinds = self.set.faultKinds else { return nil }
+        let untested = kinds.filter { counts[$0] == nil }.sorted()
+        return untested.isEmpty ? nil : "Not tested: \(untested.joined(separator: ", "))."
     }
 
     func remarks(in directory: String) -> [String] {

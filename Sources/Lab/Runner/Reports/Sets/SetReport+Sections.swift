@@ -125,7 +125,7 @@ extension SetReport {
         let suites = self.variants.map { variant in
             let runs = self.set.runs.enumerated().filter { $1.variant == variant.settings }.map {
                 (
-                    "run \($0 + 1)",
+                    "run \($1.number ?? $0 + 1)",
                     JUnitDocument.Result($1.verdict, "\($1.sentence)\nReproduce: \($1.reproduce)")
                 )
             }

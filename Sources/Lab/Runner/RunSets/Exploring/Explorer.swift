@@ -20,7 +20,8 @@ package struct Explorer: Sendable {
         /// The time after which no run starts, and the time to shrink each finding, in nanoseconds.
         package var time: Int64?
         package var shrinkTime: Int64 = 0
-        package var jobs = 1
+        /// Nil to follow the machine.
+        package var jobs: Int?
         package var replays = 0
 
         package init(seeds: ClosedRange<UInt64>?) { self.seeds = seeds }
@@ -37,21 +38,20 @@ package struct Explorer: Sendable {
     /// The files of this many inconclusive runs are kept, and of this many runs of each finding.
     private static let keptRuns = (inconclusive: 10, violated: 3)
 
-    /// The reports grow with the search, so after writing them it runs this many times as long without.
-    private static let reportPause: Int64 = 20
-
     package var directory: RunDirectory { self.folder.directory }
     private let folder: SearchFolder
     private let record: SearchRecord
     private let seeds: ClosedRange<UInt64>
     private let space: SearchSpace
     private let limits: Limits
+    private let jobs: Jobs
     private let printer = ProgressPrinter()
 
     package init(_ space: SearchSpace, _ limits: Limits, out: String?, resumes: Bool = false) throws
     {
         self.space = space
         self.limits = limits
+        self.jobs = Jobs(limits.jobs ?? (space.obstacleToJobs == nil ? nil : 1))
         self.folder = try SearchFolder(out: out, resumes: resumes)
         let first = self.folder.earlier?.search?.firstSeed ?? UInt64.random(in: 1...999_999) * 1_000
         self.seeds = limits.seeds ?? first ... .max
@@ -76,18 +76,40 @@ package struct Explorer: Sendable {
             throw error
         }
         try set.report.write(to: self.directory)
-        for (index, finding) in (set.findings ?? []).enumerated() {
-            let folder = FindingFolder(finding, in: self.directory)
-            do {
-                set.findings?[index] = try await folder.reduce(
-                    within: self.limits.shrinkTime,
-                    replays: self.limits.replays,
-                    self.printer
-                )
-            } catch { set.notes.append("\(finding.directory) could not be shrunk: \(error)") }
-            try set.report.write(to: self.directory)
-        }
+        try await self.reduceFindings(of: &set)
         return try set.report.write(to: self.directory)
+    }
+
+    /// The findings share the jobs.
+    private func reduceFindings(of set: inout RunSet) async throws {
+        defer { try? Files.remove(self.directory.file(FindingFolder.scratchName)) }
+        let findings = set.findings ?? []
+        let unfinished = findings.count { $0.isShrunk != true || $0.replays < self.limits.replays }
+        let share = max(1, self.jobs.count / max(1, unfinished))
+        var indices = findings.indices.makeIterator()
+        try await self.jobs.perform {
+            indices.next()
+        } work: { index -> Swift.Result<SearchFinding, any Error> in
+            do {
+                let folder = FindingFolder(findings[index], in: self.directory)
+                return .success(
+                    try await folder.reduce(
+                        within: self.limits.shrinkTime,
+                        replays: self.limits.replays,
+                        jobs: share,
+                        self.printer
+                    )
+                )
+            } catch { return .failure(error) }
+        } finish: { index, result in
+            do { set.findings?[index] = try result.get() } catch {
+                set.notes.append("\(findings[index].directory) could not be shrunk: \(error)")
+            }
+            try set.report.write(to: self.directory)
+            return true
+        }
+        // After an interruption, the rest still get their final number of runs.
+        for index in indices { try? FindingFolder(findings[index], in: self.directory).describe() }
     }
 
     /// A resumed search tries the seeds again that gave no verdict, as after a repair of the machine.
@@ -109,6 +131,7 @@ package struct Explorer: Sendable {
         )
         set.findings = []
         set.search = self.record
+        set.faultKinds = self.space.faultKinds.map(\.rawValue)
         set.environment = self.space.environment
         set.caveats = self.space.promises.map {
             $0.isolation == nil ? [.uncheckedFailover] : [.uncheckedIsolation, .uncheckedFailover]
@@ -118,13 +141,17 @@ package struct Explorer: Sendable {
                 "Findings refer to your cluster file, and contain its flags and variables; check them before you share them."
             ]
         }
+        set.notes += self.space.notes
         return set
     }
 
     private func announce(after finishedRuns: Int) {
         self.printer.say(
-            "search \(self.directory.id) on \(self.space.storeName): first seed \(self.seeds.lowerBound), \(self.limits.jobs) at a time"
+            "search \(self.directory.id) on \(self.space.storeName): first seed \(self.seeds.lowerBound), \(self.jobs.count) at a time"
         )
+        if self.limits.jobs == nil, let reason = self.space.obstacleToJobs {
+            self.printer.say("the runs take turns, because \(reason); --jobs overrides that")
+        }
         if self.folder.earlier != nil {
             self.printer.say("resuming after \(Figures.quantity(finishedRuns, "run"))")
         }
@@ -138,50 +165,47 @@ package struct Explorer: Sendable {
     private func search(_ set: inout RunSet) async throws {
         let (clock, earlierTime) = (RunClock(), set.search?.elapsed ?? 0)
         var queue = SeedQueue(self.seeds, of: self.limits.shard, continuing: set)
-        var (failures, nextReport) = (0, Int64(0))
-        try await withThrowingTaskGroup(of: Result?.self) { group in
-            func start() {
-                let hasTime = earlierTime + clock.now < self.limits.time ?? .max
-                guard let (seed, number) = queue.take(hasTime: hasTime) else { return }
-                // A seed that is planned and not run leaves the search unfinished.
-                (set.planned, set.reproduce) = (queue.planned, self.command(until: queue.lastSeed))
-                guard failures < SetRunner.failuresMax else { return }
-                _ = group.addTaskUnlessCancelled { try await self.run(seed: seed, number: number) }
-            }
-            for _ in 0..<self.limits.jobs { start() }
-            for try await case let result? in group {
-                let (time, findings) = (earlierTime + clock.now, set.findings?.count)
-                try self.add(result, to: &set, at: time)
-                set.search?.elapsed = time
-                if failures < SetRunner.failuresMax {
-                    failures = result.sample.experiment.isEmpty ? failures + 1 : 0
-                    if failures == SetRunner.failuresMax {
-                        set.notes.append(
-                            "The search ended after \(failures) runs in a row had failed."
-                        )
-                    }
-                }
-                start()
-                if clock.now >= nextReport || set.findings?.count != findings {
-                    let began = clock.now
-                    try set.report.write(to: self.directory)
-                    nextReport = clock.now + Self.reportPause * (clock.now - began)
-                }
-                self.printProgress(result, findings: set.findings?.count ?? 0, at: time)
-                if failures == SetRunner.failuresMax, set.findings?.isEmpty == true {
-                    throw SetRunner.failure(
-                        of: "\(failures) runs in a row",
-                        result.sample,
-                        in: self.directory
-                    )
+        var (failures, pace) = (0, ReportPace())
+        func take() -> (seed: UInt64, number: Int)? {
+            let next = queue.take(hasTime: earlierTime + clock.now < self.limits.time ?? .max)
+            (set.planned, set.reproduce) = (queue.planned, self.command(until: queue.lastSeed))
+            return next
+        }
+        // One seed is planned ahead, so that the search is unfinished wherever it is cut off.
+        var ahead = take()
+        try await self.jobs.perform {
+            failures < SetRunner.failuresMax ? ahead.take() ?? take() : nil
+        } work: { run in
+            try await self.run(seed: run.seed, number: run.number)
+        } finish: { _, result in
+            guard let result else { return true }
+            let (time, findings) = (earlierTime + clock.now, set.findings?.count)
+            try self.add(result, to: &set, at: time)
+            set.search?.elapsed = time
+            if failures < SetRunner.failuresMax {
+                failures = result.sample.experiment.isEmpty ? failures + 1 : 0
+                if failures == SetRunner.failuresMax {
+                    set.notes.append("The search ended after \(failures) runs in a row had failed.")
                 }
             }
+            ahead = ahead ?? take()
+            try pace.write(set, to: self.directory, isUrgent: set.findings?.count != findings)
+            self.printProgress(result, findings: set.findings?.count ?? 0, at: time)
+            if failures == SetRunner.failuresMax, set.findings?.isEmpty == true {
+                throw SetRunner.failure(
+                    of: "\(failures) runs in a row",
+                    result.sample,
+                    in: self.directory
+                )
+            }
+            return true
         }
     }
 
     private func printProgress(_ result: Result, findings: Int, at time: Int64) {
         let symptom = result.symptoms.first.map { ($0.issue == nil ? "" : "like ") + $0.name }
-        let left = self.limits.time.map { " | \(SetRunner.text(ofTimeLeft: $0 - time)) left" } ?? ""
+        let left =
+            self.limits.time.map { " | \(SetProgress.text(ofTimeLeft: $0 - time)) left" } ?? ""
         self.printer.say(
             "seed \(result.seed): \(symptom ?? result.sample.verdict.rawValue) | \(Figures.quantity(findings, "finding"))\(left)"
         )
@@ -193,7 +217,7 @@ package struct Explorer: Sendable {
                 "--seeds", "\(self.seeds.lowerBound)..\(last)",
             ]
         if self.limits.shard != .whole { words += ["--shard", "\(self.limits.shard)"] }
-        return (self.space.environment ?? "") + ShellWord.line(words)
+        return (self.space.environment ?? "") + ShellWord.line(words + self.space.programArguments)
     }
 
     /// Nil if the task is cancelled.
@@ -221,6 +245,7 @@ package struct Explorer: Sendable {
         try FindingFolder.deleteData(ofRun: child.path)
         let judgement =
             sample.directory == nil ? nil : try? RunFiles(path: child.path).report().judgement
+        judgement.map(self.jobs.note)
         let symptoms = Symptom.all(in: judgement, sample).filter { !$0.mayFollow }
         if symptoms.isEmpty, sample.verdict != .holds, judgement?.course.damageByDesign != nil {
             sample.isDamagedByDesign = true
@@ -244,8 +269,7 @@ package struct Explorer: Sendable {
         (sample.faults, sample.samples, sample.remarks) = ([], nil, nil)
         var isKept =
             sample.verdict == .inconclusive && result.symptoms.isEmpty
-            && set.runs.count { $0.verdict == .inconclusive && $0.directory != nil }
-                < Self.keptRuns.inconclusive
+            && !set.keepsInconclusiveRuns(Self.keptRuns.inconclusive)
         if sample.verdict == .violated, result.symptoms.isEmpty, sample.isDamagedByDesign != true {
             isKept = true
         }

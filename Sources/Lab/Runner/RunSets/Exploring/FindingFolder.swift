@@ -15,6 +15,8 @@ import Supervision
 
 /// The files of a finding that a bug report needs, without data, keys or passwords.
 struct FindingFolder {
+    /// The folder of a search that holds the runs of shrinking and replays.
+    static let scratchName = "shrinking"
     private static let symptomFile = "symptom.txt"
 
     private var finding: SearchFinding
@@ -24,7 +26,9 @@ struct FindingFolder {
     init(_ finding: SearchFinding, in search: RunDirectory) {
         self.finding = finding
         self.folder = RunDirectory(existing: search.file(finding.directory))
-        self.scratch = RunDirectory(existing: search.file("shrinking"))
+        self.scratch = RunDirectory(
+            existing: search.file("\(Self.scratchName)/\(finding.directory)")
+        )
     }
 
     /// The symptom of a finding's folder; nil for any other directory.
@@ -67,6 +71,7 @@ struct FindingFolder {
     func reduce(
         within time: Int64,
         replays: Int,
+        jobs: Int,
         _ printer: ProgressPrinter
     ) async throws -> SearchFinding {
         var reduced = self
@@ -75,12 +80,14 @@ struct FindingFolder {
         try Files.remove(self.scratch.path)
         // Each try of a hang would take minutes.
         if time > 0, !Task.isCancelled, !self.finding.isHang, self.finding.isShrunk != true {
-            let shrinker = try await RunShrinker(
+            var shrinker = try await RunShrinker(
                 RecordedRun(named: self.folder.path),
                 file: nil,
                 launcher: nil,
+                jobs: jobs,
                 directory: self.scratch.path
             )
+            shrinker.label = "\(self.finding.symptom.prefix(20)), "
             if let run = try await shrinker.run(budget: time, attempts: 1).run {
                 let small = try RecordedRun(named: run).experiment
                 reduced.finding.shrunkTo = small.size
@@ -94,31 +101,44 @@ struct FindingFolder {
             }
             reduced.finding.isShrunk = !Task.isCancelled
         }
-        while reduced.finding.replays < replays {
-            try Files.remove(self.scratch.path)
-            var child = ChildRun(
-                RunPlan.Options(argument: self.folder.file("experiment.yaml")),
-                number: 1,
-                in: self.scratch
-            )
-            child.seeksSymptoms = true
-            guard let sample = try await child.run(within: child.options.hangLimit()) else { break }
-            reduced.finding.replays += 1
-            if try Symptom.all(ofRun: child.path, sample).contains(where: {
-                $0.name == self.finding.symptom
-            }) {
-                reduced.finding.reproduced += 1
-                if reduced.finding.reproduced == 1 { try self.fill(from: child.path) }
-            }
-            printer.say(
-                "\(self.finding.symptom): reproduced in \(reduced.finding.reproduced) of \(Figures.quantity(reduced.finding.replays, "replay"))"
-            )
+        if reduced.finding.replays < replays {
+            try await reduced.replay(upTo: replays, among: Jobs(jobs), printer)
         }
         try reduced.describe()
         return reduced.finding
     }
 
-    private func describe() throws {
+    private mutating func replay(
+        upTo count: Int,
+        among jobs: Jobs,
+        _ printer: ProgressPrinter
+    ) async throws {
+        try Files.remove(self.scratch.path)
+        let options = RunPlan.Options(argument: self.folder.file("experiment.yaml"))
+        let (symptom, limit) = (self.finding.symptom, try options.hangLimit())
+        var numbers = (self.finding.replays..<count).makeIterator()
+        try await jobs.perform { [scratch = self.scratch] () -> ChildRun? in
+            var child = numbers.next().map { ChildRun(options, number: $0 + 1, in: scratch) }
+            child?.seeksSymptoms = true
+            return child
+        } work: { child in
+            try await child.run(among: jobs, seeking: symptom, within: limit)
+        } finish: { child, sample in
+            guard let sample else { return false }
+            self.finding.replays += 1
+            if sample.violations.contains(symptom) {
+                self.finding.reproduced += 1
+                if self.finding.reproduced == 1 { try self.fill(from: child.path) }
+            }
+            try child.deleteFiles()
+            printer.say(
+                "\(symptom): reproduced in \(self.finding.reproduced) of \(Figures.quantity(self.finding.replays, "replay"))"
+            )
+            return true
+        }
+    }
+
+    func describe() throws {
         func block(_ lines: [String]) -> String {
             lines.flatMap { $0.split(whereSeparator: \.isNewline) }.map { "    \($0)" }.joined(
                 separator: "\n"
@@ -128,6 +148,9 @@ struct FindingFolder {
         let recorded = try RecordedRun(named: self.folder.path)
         let flags = RunDetails.words(of: report.details.flags)
         let actions = recorded.experiment.workload.resolvedWeights.filter { $0.weight > 0 }
+        let weights = actions.map { "\($0.action) \($0.weight)" }.joined(separator: ", ")
+        let clients =
+            "\(Figures.quantity(recorded.experiment.clients, "client")) with the weights \(weights)"
         let experiment = String(
             decoding: try Files.read(self.folder.file("experiment.yaml")),
             as: UTF8.self
@@ -156,8 +179,8 @@ struct FindingFolder {
             block(
                 [
                     "\(Figures.quantity(report.history.members.count, "member")), security: \(report.details.security)",
-                    "\(Figures.quantity(recorded.experiment.clients, "client")) with the weights \(actions.map { "\($0.action) \($0.weight)" }.joined(separator: ", "))",
-                ] + flags
+                    recorded.experiment.hasWorkload ? clients : "no workload",
+                ] + recorded.experiment.programs.map { "program: \($0.text)" } + flags
             ),
             "## Faults",
             block(

@@ -1,3 +1,4 @@
+import ClusterModel
 import Clusters
 import Experiments
 import Platform
@@ -5,10 +6,15 @@ import Platform
 extension RunPlan.Options {
     /// The nanoseconds after which a run of a search, or its replay, counts as hung.
     func hangLimit() throws -> Int64 {
-        let file = try self.cluster.map(RunPlan.clusterFile) ?? self.experiment().clusterFile
+        let experiment = try self.experiment()
+        let file = try self.cluster.map(RunPlan.clusterFile) ?? experiment.clusterFile
         let step = try ClusterSpec.load(file).serviceStepTimeMax
         // The start counts as one more step.
-        let limit = Duration.seconds(300) + step * (SwarmDrawing.serviceStepsMax + 1)
+        var limit = Duration.seconds(300) + step * (SwarmDrawing.serviceStepsMax + 1)
+        limit += .nanoseconds(experiment.duration)
+        for program in experiment.programs {
+            limit += program.service.readiness.timeout + .nanoseconds(program.wait ?? 0)
+        }
         return min(limit, .seconds(86_400)).nanoseconds
     }
 }

@@ -1,11 +1,13 @@
 import Basics
 import Platform
 import Launchers
-import Experiments
+package import Experiments
+import Reports
 import ClusterCommands
 package import ClusterModel
 import Clusters
 import Faults
+import Verdicts
 package import Workloads
 import YAMLFiles
 
@@ -30,6 +32,14 @@ package struct SearchSpace: Sendable {
     private(set) var promises: Promises?
     /// The assignment of the variable that selected etcd, with a space after it.
     private(set) var environment: String?
+    /// The kinds of fault that its clusters support.
+    private(set) var faultKinds: [FaultKind] = []
+    /// The sentences for its report.
+    private(set) var notes: [String] = []
+    /// The reason why its runs take turns by default; nil if they do not.
+    private(set) var obstacleToJobs: String?
+    /// The user's experiment, if only its schedule is drawn.
+    private var base: RunPlan.Options?
     private let store: StoreChoice?
     private let workload: WorkloadOptions.Kind?
     private let upgradeTargets: [String]
@@ -60,6 +70,48 @@ package struct SearchSpace: Sendable {
             throw UnfitExperiment(
                 description: "a search needs etcd, ternd or a system, with the launcher process"
             )
+        }
+        // Between them, these shipped clusters support every kind that any of them does.
+        let names = cluster.map { [$0] } ?? ["secure", "netns"]
+        self.faultKinds = try names.flatMap {
+            try self.resolve($0).cluster.capabilities(.planned).possibleKinds
+        }.distinct
+    }
+
+    /// The user's experiment with a new schedule for each seed.
+    package init(schedulesOf options: RunPlan.Options) throws {
+        var adapted = options
+        let (experiment, _) = try adapted.experimentAndCluster()
+        guard experiment.disturbance != .assessment else {
+            throw UnfitExperiment(
+                description: "an assessment has its own schedule; use tern explore --cluster FILE"
+            )
+        }
+        guard experiment.expectations.percentiles.isEmpty else {
+            throw UnfitExperiment(
+                description:
+                    "a search cannot check limits on percentiles, because its runs differ; remove them"
+            )
+        }
+        try adapted.checkFiles()
+        try self.init(cluster: experiment.clusterFile, store: experiment.store)
+        self.base = options
+        if !experiment.programs.isEmpty, !experiment.toleratesCuts {
+            self.notes.append(
+                "No instance was cut off from the members. To allow that, add a step such as isolate \(experiment.instances[0]) to the experiment."
+            )
+        }
+        if experiment.measuresTimes {
+            self.obstacleToJobs = "the experiment limits times or failed requests"
+        } else if !experiment.programs.isEmpty,
+            try self.resolve(experiment.clusterFile).cluster.links != .netns
+        {
+            self.obstacleToJobs = "the programs of two runs could need the same port"
+        }
+        // The experiment's expectations replace the promises.
+        self.promises = nil
+        self.draw = { drawing, cluster, _, damagesDisks in
+            drawing.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
         }
     }
 
@@ -147,16 +199,31 @@ package struct SearchSpace: Sendable {
     func settingsByName() throws -> [String: String] {
         var settings = ["lab": Release.text, "store": self.storeName]
         if !self.options.isEmpty { settings["options"] = ShellWord.line(self.options) }
-        if let cluster = self.cluster {
-            let text = try Files.readText(RunPlan.clusterFile(cluster))
-            let lines = text.split(whereSeparator: \.isNewline).joined(separator: "\n")
-            settings["checksum of the cluster file"] = String(lines.stableHash, radix: 16)
+        settings["checksum of the cluster file"] = try self.cluster.map {
+            try Self.checksum(of: RunPlan.clusterFile($0))
+        }
+        settings["checksum of the experiment"] = try self.base.map {
+            try Self.checksum(of: ExperimentCatalog.path(of: $0.argument))
+        }
+        if !self.programArguments.isEmpty {
+            settings["program"] = ShellWord.line(self.programArguments)
         }
         return settings
     }
 
-    /// The options that select it.
-    var arguments: [String] { (self.cluster.map { ["--cluster", $0] } ?? []) + self.options }
+    private static func checksum(of file: String) throws -> String {
+        let lines = try Files.readText(file).split(whereSeparator: \.isNewline)
+        return String(lines.joined(separator: "\n").stableHash, radix: 16)
+    }
+
+    /// The words that select it, except for `programArguments`, which must come last.
+    var arguments: [String] {
+        let cluster = self.base == nil ? self.cluster : self.base?.cluster
+        return (self.base.map { [$0.argument] } ?? []) + (cluster.map { ["--cluster", $0] } ?? [])
+            + self.options
+    }
+
+    var programArguments: [String] { self.base.map { $0.programOptions + $0.programCommand } ?? [] }
 
     private var options: [String] {
         var words: [String] = []

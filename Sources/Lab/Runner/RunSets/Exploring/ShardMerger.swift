@@ -65,6 +65,7 @@ package struct ShardMerger {
     package mutating func merge() throws -> any SetResult {
         let sets = self.sources.map(\.set)
         self.merged.environment = sets[0].environment
+        self.merged.faultKinds = sets.flatMap { $0.faultKinds ?? [] }.distinct
         self.merged.notes += sets.flatMap(\.notes).distinct
         // Each says that something was never checked, which one shard can disprove.
         self.merged.caveats = sets[0].caveats?.filter { caveat in

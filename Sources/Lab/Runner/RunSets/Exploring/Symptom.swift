@@ -37,14 +37,7 @@ package struct Symptom: Sendable {
         try Self.all(in: RunFiles(path: path).report().judgement).filter { !$0.mayFollow }
     }
 
-    /// All symptoms of a run of a set, each once; empty if it has no files.
-    static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
-        Self.all(
-            in: sample.directory == nil ? nil : try RunFiles(path: path).report().judgement,
-            sample
-        )
-    }
-
+    /// All symptoms of a run of a set, each once; the judgement is nil if it has no files.
     static func all(in judgement: Judgement?, _ sample: RunSample) -> [Symptom] {
         let symptoms = judgement.map(Self.all(in:)) ?? []
         guard sample.isOverdue == true, symptoms.isEmpty, judgement?.course.damageByDesign == nil
@@ -59,10 +52,8 @@ package struct Symptom: Sendable {
         let damage = course.damageByDesign
         func isBeforeDamage(_ time: Int64) -> Bool { damage.map { time < $0 } ?? true }
         // The store is not held to progress that the lab or the machine prevented.
-        // A failed command of the cluster file may also have left its work half done.
         let hasFailedCommand =
-            !course.history.hasEtcdAPI
-            && course.faults.contains { $0.isOperation && $0.outcome != .effective }
+            !course.history.hasEtcdAPI && Self.hasLoneFailure(among: course.faults)
         let wasHindered =
             hasFailedCommand || course.faults.contains { $0.isStuck && !$0.isOperation }
             || judgement.outcome.undecided.contains {
@@ -110,6 +101,15 @@ package struct Symptom: Sendable {
         }
         var names: Set<String> = []
         return symptoms.filter { names.insert($0.name).inserted }
+    }
+
+    /// Whether an operation failed without a fault beside it, so that its command may have left its work half done.
+    ///
+    /// If it overlapped a fault, a cluster that does not recover is what the search is looking for.
+    private static func hasLoneFailure(among records: [FaultRecord]) -> Bool {
+        records.contains {
+            $0.isOperation && $0.outcome != .effective && !$0.beganUnderFault(among: records)
+        }
     }
 
     private var mayCauseOthers: Bool {
@@ -185,10 +185,10 @@ package struct Symptom: Sendable {
 
 extension RunSample {
     /// Counts a symptom among its violations if its run has it, even after another violation.
-    mutating func lookFor(_ symptom: String?, inRun path: String) throws {
+    mutating func lookFor(_ symptom: String?, in judgement: Judgement?) {
         guard let symptom else { return }
         self.violations.removeAll { $0 == symptom }
-        guard let found = try Symptom.all(ofRun: path, self).first(where: { $0.name == symptom })
+        guard let found = Symptom.all(in: judgement, self).first(where: { $0.name == symptom })
         else { return }
         self.violations.append(symptom)
         if self.verdict != .violated {

@@ -31,7 +31,7 @@ struct ChildRun {
         let clock = RunClock()
         let process = try await self.start()
         while process.exitStatus == nil, clock.now < limit,
-            (try? await Task.sleep(for: .milliseconds(250))) != nil
+            (try? await Task.sleep(for: .milliseconds(100))) != nil
         {
             meanwhile()
         }
@@ -69,6 +69,25 @@ struct ChildRun {
         let message = try MemberLog.lastLines(50, of: self.log).first { $0.hasPrefix("tern: ") }?
             .dropFirst(6)
         return RunSample(failure: "\(message ?? "\(exit)")")
+    }
+
+    /// Runs it as one of the jobs, and counts a finding's symptom among its violations.
+    func run(
+        among jobs: Jobs,
+        seeking symptom: String?,
+        within limit: Int64,
+        meanwhile: () -> Void = {}
+    ) async throws -> RunSample? {
+        guard var sample = try await self.run(within: limit, meanwhile: meanwhile) else {
+            return nil
+        }
+        // Checking a long history again takes time.
+        guard symptom != nil || !jobs.isFixed else { return sample }
+        let judgement =
+            sample.directory == nil ? nil : try RunFiles(path: self.path).report().judgement
+        judgement.map(jobs.note)
+        sample.lookFor(symptom, in: judgement)
+        return sample
     }
 
     func deleteFiles() throws { try [self.path, self.log].forEach(Files.remove) }

@@ -75,7 +75,15 @@ extension Experiment {
         return path
     }
 
-    /// The same with paths relative to the new file, and a shipped cluster by name, so that its folder can move.
+    /// Nil for a cluster file of the user.
+    func shippedClusterName() throws -> String? {
+        let path = try Files.absolute(self.clusterFile)
+        return ShippedFiles.names().first { name in
+            ShippedFiles.directories().dropFirst().contains { "\($0)/\(name).yaml" == path }
+        }
+    }
+
+    /// Writes it with paths relative to the new file, and a shipped cluster by name, so that its folder can move.
     func writeMovable(to path: String) throws -> String {
         let home = try Files.parent(of: Files.absolute(path)).split(separator: "/")
         func relative(_ path: String) -> String {
@@ -91,13 +99,10 @@ extension Experiment {
             moved.programs[index].service.directory = relative(program.service.directory)
         }
         let cluster = try Files.absolute(self.clusterFile)
-        let name = ShippedFiles.names().first { name in
-            ShippedFiles.directories().dropFirst().contains { "\($0)/\(name).yaml" == cluster }
-        }
         let text = moved.resolvedText(
             schedule: FaultSchedule(self.steps),
             seed: self.seed ?? 0,
-            clusterPath: name ?? relative(cluster)
+            clusterPath: try self.shippedClusterName() ?? relative(cluster)
         )
         try OutputFile.write(Array(text.utf8), to: path)
         return path

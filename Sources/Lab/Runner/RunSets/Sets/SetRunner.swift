@@ -29,6 +29,7 @@ package struct SetRunner: Sendable {
     private let start: RunSet
     /// The duration of one run's load, in nanoseconds; nil if it depends on the cluster.
     private let duration: Int64?
+    private let jobs: Jobs
     private var isSoak = false
     /// The store of the run that is replayed.
     private var originalStore: String?
@@ -42,7 +43,8 @@ package struct SetRunner: Sendable {
         _ options: RunPlan.Options,
         rounds: Int?,
         variations: [Variation],
-        untilViolation: Bool
+        untilViolation: Bool,
+        jobs: Int?
     ) async throws {
         let experiment = try options.experiment()
         let seed = options.seed(for: experiment)
@@ -67,9 +69,12 @@ package struct SetRunner: Sendable {
             )
             variants[index].options.hasConsent = true
         }
+        // The command refuses --jobs for a set that compares times.
+        self.jobs = untilViolation && variations.isEmpty ? try options.jobs(jobs) : Jobs(1)
         let more =
             ["--repeat", "\(rounds)"] + variations.flatMap { ["--vary", "\($0)"] }
             + (untilViolation ? ["--until-violation"] : [])
+            + (jobs.map { ["--jobs", "\($0)"] } ?? [])
         var set = RunSet(
             experiment: experiment.name,
             reproduce: options.command(seed: seed, adding: more),
@@ -87,10 +92,12 @@ package struct SetRunner: Sendable {
     package init(
         replaying recorded: RecordedRun,
         _ options: RunPlan.Options,
-        rounds: Int
+        rounds: Int,
+        jobs: Int?
     ) async throws {
         try Self.check(rounds: rounds, variants: 1)
         try await options.check()
+        self.jobs = try options.jobs(rounds == 1 ? 1 : jobs)
         let experiment = recorded.experiment
         let words =
             ["tern", "replay", recorded.path, "--repeat", "\(rounds)"]
@@ -116,7 +123,7 @@ package struct SetRunner: Sendable {
     }
 
     private static func fixedDuration(of experiment: Experiment) -> Int64? {
-        if experiment.isSequential || experiment.disturbance == .assessment { return nil }
+        if experiment.extendsLoad || experiment.disturbance == .assessment { return nil }
         return experiment.duration
     }
 
@@ -159,57 +166,79 @@ package struct SetRunner: Sendable {
         }
     }
 
-    /// Runs the set, and updates its reports after each run.
+    /// Runs the set, and updates its reports as it goes.
     ///
     /// Cancelling the task returns the finished runs.
     package func run() async throws -> SetReport {
-        let (printer, clock) = (ProgressPrinter(), RunClock())
-        defer { printer.clear() }
         var set = self.start
-        var (failures, typical) = (0, 0.0)
-        func timeLeft() -> String {
-            // The time to start, recover and check a cluster is unknown until a run has finished.
-            guard typical > 0 else {
-                guard let duration = self.duration else { return "no time estimate yet" }
-                return "\(Self.text(ofTimeLeft: duration)) of load per run, plus setup"
-            }
-            let left = min(1e18, typical * Double(set.planned) - Double(clock.now))
-            return "\(self.isSoak ? "at most" : "about") \(Self.text(ofTimeLeft: Int64(left))) left"
-        }
-        printer.say(
-            "set \(self.directory.id): \(Figures.quantity(set.planned, "run")), \(timeLeft())"
+        let jobs = min(self.jobs.count, set.planned)
+        let progress = SetProgress(
+            planned: set.planned,
+            jobs: jobs,
+            load: self.duration,
+            mayEndEarly: self.isSoak
         )
-        var report = try SetReport(set).write(to: self.directory)
-        for index in 0..<set.planned {
-            let variant = self.variant(ofRun: index)
-            let title = (["run \(index + 1)/\(set.planned)"] + variant.settings).joined(
-                separator: " "
+        defer { progress.clear() }
+        progress.announce(self.directory.id)
+        if jobs > 1 {
+            set.notes.append(
+                "Up to \(jobs) runs shared the machine, which lengthens their times; --jobs 1 avoids that."
             )
-            var child = ChildRun(variant.options, number: index + 1, in: self.directory)
-            child.seeksSymptoms = self.symptom != nil
-            let finished = try await child.run(
-                within: child.seeksSymptoms ? child.options.hangLimit() : .max
-            ) {
-                printer.redraw(
-                    TextWrap.truncated("\(timeLeft()) | \(title)", to: Screen.errors.width)
-                )
-            }
-            guard var sample = finished else { break }
-            sample.variant = variant.settings
-            try sample.lookFor(self.symptom, inRun: child.path)
-            failures = sample.directory == nil ? failures + 1 : 0
-            try self.add(sample, of: child, to: &set)
-            report = try SetReport(set).write(to: self.directory)
-            // A variant that cannot start is a mistake in the request.
-            if failures >= (index < self.variants.count ? 1 : Self.failuresMax) {
-                throw Self.failure(of: title, sample, in: self.directory)
-            }
-            typical = Double(clock.now) / Double(index + 1)
-            let isLast = index + 1 == set.planned || self.isSoak && sample.verdict == .violated
-            printer.say("\(title): \(sample.verdict.rawValue)\(isLast ? "" : " | \(timeLeft())")")
-            if isLast { break }
         }
-        return report
+        try SetReport(set).write(to: self.directory)
+        do { try await self.run(&set, progress) } catch {
+            _ = try? SetReport(set).write(to: self.directory)
+            throw error
+        }
+        return try SetReport(set).write(to: self.directory)
+    }
+
+    private func run(_ set: inout RunSet, _ progress: SetProgress) async throws {
+        var indices = (0..<set.planned).makeIterator()
+        var (failures, isOver, pace) = (0, false, ReportPace())
+        try await self.jobs.perform {
+            indices.next()
+        } work: { index in
+            let child = self.child(ofRun: index)
+            let limit = child.seeksSymptoms ? try child.options.hangLimit() : .max
+            return try await child.run(among: self.jobs, seeking: self.symptom, within: limit) {
+                progress.redraw(self.jobs.count > 1 ? nil : self.title(ofRun: index))
+            }
+        } finish: { index, sample in
+            guard var sample else { return false }
+            sample.variant = self.variant(ofRun: index).settings
+            if index != set.runs.count { sample.number = index + 1 }
+            failures = sample.directory == nil ? failures + 1 : 0
+            try self.add(sample, of: self.child(ofRun: index), to: &set)
+            isOver = isOver || self.isSoak && sample.verdict == .violated
+            if isOver { set.planned = set.runs.count }
+            try pace.write(set, to: self.directory, isUrgent: !self.isSoak)
+            // A variant that cannot start is a mistake in the request.
+            if !isOver, failures >= (index < self.variants.count ? 1 : Self.failuresMax) {
+                throw Self.failure(of: self.title(ofRun: index), sample, in: self.directory)
+            }
+            progress.finish(
+                self.title(ofRun: index),
+                sample.verdict,
+                isLast: set.runs.count == set.planned
+            )
+            return !isOver
+        }
+    }
+
+    private func title(ofRun index: Int) -> String {
+        let words = ["run \(index + 1)/\(self.start.planned)"] + self.variant(ofRun: index).settings
+        return words.joined(separator: " ")
+    }
+
+    private func child(ofRun index: Int) -> ChildRun {
+        var child = ChildRun(
+            self.variant(ofRun: index).options,
+            number: index + 1,
+            in: self.directory
+        )
+        child.seeksSymptoms = self.symptom != nil
+        return child
     }
 
     /// All variants of a round have one seed, and each round starts with the next variant.
@@ -221,23 +250,25 @@ package struct SetRunner: Sendable {
     }
 
     private func add(_ sample: RunSample, of child: ChildRun, to set: inout RunSet) throws {
+        func note(_ sentence: String) {
+            if !set.notes.contains(sentence) { set.notes.append(sentence) }
+        }
         set.runs.append(sample)
         if let store = self.originalStore, !sample.store.isEmpty, sample.storeName != store {
-            set.notes = ["The original run used \(store), and the replay \(sample.storeName)."]
+            note("The original run used \(store), and the replay \(sample.storeName).")
         }
         guard self.isSoak else { return }
-        if sample.verdict == .violated {
-            set.planned = set.runs.count
-        } else if sample.verdict == .holds
-            || set.runs.count(where: { $0.verdict == .inconclusive }) > Self.soakLimits.directories
-        {
+        let isSurplus =
+            sample.verdict == .inconclusive
+            && set.keepsInconclusiveRuns(Self.soakLimits.directories + 1)
+        if sample.verdict == .holds || isSurplus {
             try child.deleteFiles()
             set.runs[set.runs.count - 1].directory = nil
         }
         if set.limits.isEmpty, set.runs.count > Self.soakLimits.samples {
             set.runs[set.runs.count - Self.soakLimits.samples - 1].faults = []
             set.runs[set.runs.count - Self.soakLimits.samples - 1].samples = nil
-            set.notes = ["The times are those of the last \(Self.soakLimits.samples) runs."]
+            note("The times are those of the last \(Self.soakLimits.samples) runs.")
         }
     }
 
@@ -251,12 +282,5 @@ package struct SetRunner: Sendable {
         return ControlError(
             "\(title) failed: \(reason)\nthe results so far are in \(Screen.shortened(path: directory.path))"
         )
-    }
-
-    static func text(ofTimeLeft time: Int64) -> String {
-        let seconds = max(1, time / 1_000_000_000)
-        return seconds < 120
-            ? "\(seconds) s"
-            : seconds < 7_200 ? "\((seconds + 30) / 60) min" : "\((seconds + 1_800) / 3_600) h"
     }
 }

@@ -9,8 +9,8 @@ extension Experiment {
 
     /// `3 faults, 6 clients, 20s`.
     package var size: String {
-        "\(Figures.quantity(self.steps.count, "fault")), \(Figures.quantity(self.clients, "client")), "
-            + self.durationText
+        let clients = self.hasWorkload ? "\(Figures.quantity(self.clients, "client")), " : ""
+        return "\(Figures.quantity(self.steps.count, "fault")), \(clients)\(self.durationText)"
     }
 
     /// The same as numbers, of which the first matters most.
@@ -18,11 +18,11 @@ extension Experiment {
 
     /// The smallest form of a resolved experiment that still fails.
     ///
-    /// Every proposal is tried once before any is tried again, up to `attempts` times. `fails` returns nil
-    /// when the budget is spent.
+    /// Every proposal is tried once before any is tried again, up to `attempts` times. `failing` takes
+    /// proposals from its argument until it can return one that fails; otherwise it returns nil.
     package func shrunk(
         attempts: Int,
-        fails: (Experiment) async throws -> Bool?
+        failing: (_ next: () -> Experiment?) async throws -> Experiment?
     ) async throws -> Experiment {
         let steps: [ShrinkSearch<Experiment>.Step] = [
             { $0.withFewerFaults.map(\.withoutIdleTime) }, { $0.shorter }, { $0.withFewerClients },
@@ -31,10 +31,21 @@ extension Experiment {
         var search = ShrinkSearch(smallest: self)
         var tries: [Experiment: Int] = [:]
         for round in 1...attempts {
-            try await search.shrink(by: steps) { proposal in
-                guard tries[proposal, default: 0] < round else { return false }
-                tries[proposal, default: 0] += 1
-                return try await fails(proposal)
+            try await search.shrink(by: steps) { proposals in
+                var taken: [Experiment] = []
+                let found = try await failing {
+                    guard
+                        let next = proposals.first(where: {
+                            tries[$0, default: 0] < round && !taken.contains($0)
+                        })
+                    else { return nil }
+                    tries[next, default: 0] += 1
+                    taken.append(next)
+                    return next
+                }
+                // A proposal that ran beside the one that failed may have been cancelled.
+                for proposal in taken.drop(while: { $0 != found }) { tries[proposal]? -= 1 }
+                return found
             }
         }
         return search.smallest

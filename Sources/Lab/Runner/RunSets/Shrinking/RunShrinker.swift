@@ -25,17 +25,42 @@ package struct RunShrinker: Sendable {
         package var complete = true
     }
 
+    private struct Attempt: Sendable {
+        let proposal: Experiment
+        let number: Int
+        let child: ChildRun
+        /// In nanoseconds.
+        let limit: Int64
+    }
+
+    private struct Progress {
+        let clock = RunClock()
+        let budget: Int64
+        var set: RunSet
+        var result: Result
+        var attempts = 0
+        /// The runs in a row that ended without a verdict.
+        var failures = 0
+
+        var timeLeft: Int64 { self.budget - self.clock.now }
+    }
+
+    /// The start of its progress lines, which tells them from those of other findings.
+    var label = ""
+    private let printer = ProgressPrinter()
     private let recorded: RecordedRun
     private let violation: String
     private let options: RunPlan.Options
     private let directory: RunDirectory
     private let file: String
+    private let jobs: Jobs
 
     /// Without `file`, the small experiment is written to the directory of the search.
     package init(
         _ recorded: RecordedRun,
         file: String?,
         launcher: Launcher?,
+        jobs: Int?,
         directory: String? = nil
     ) async throws {
         guard let violation = recorded.violation else {
@@ -49,6 +74,7 @@ package struct RunShrinker: Sendable {
         var options = recorded.options
         options.launcher = launcher
         try await options.check()
+        self.jobs = try options.jobs(jobs)
         self.recorded = recorded
         self.violation = violation
         self.options = options
@@ -63,59 +89,21 @@ package struct RunShrinker: Sendable {
     ///
     /// Cancelling the task returns the best result so far.
     package func run(budget: Int64, attempts: Int) async throws -> Result {
-        let (printer, clock, original) = (ProgressPrinter(), RunClock(), self.recorded.experiment)
-        var result = Result(violation: self.violation)
+        let original = self.recorded.experiment
         let command = "tern shrink \(ShellWord.quoted(self.recorded.path))"
         var set = RunSet(experiment: original.name, reproduce: command, planned: 0)
         set.original = try Files.absolute(self.recorded.path)
         set.sought = self.violation
         try SetReport(set).write(to: self.directory)
-        var failures = 0
-        printer.say(
+        self.printer.say(
             "shrinking \(self.violation) from \(original.size), for at most \(SpanText.print(budget))"
         )
-        let smallest = try await self.recorded.untilViolation.shrunk(attempts: attempts) {
-            proposal in
-            var options = self.options
-            options.argument = try proposal.write(to: self.directory.file("\(original.name).yaml"))
-            defer { try? Files.remove(options.argument) }
-            // A proposal may be invalid, as with a restore whose backup was removed.
-            do { try await options.check() } catch let error
-                where error is YAMLError || error is UnfitExperiment
-            { return false }
-            let child = ChildRun(options, number: set.runs.count + 1, in: self.directory)
-            guard var sample = try await child.run(within: budget - clock.now) else {
-                result.complete = false
-                return nil
-            }
-            failures = sample.directory == nil ? failures + 1 : 0
-            guard failures < SetRunner.failuresMax else {
-                throw SetRunner.failure(of: "\(failures) runs in a row", sample, in: self.directory)
-            }
-            try sample.lookFor(self.recorded.symptom, inRun: child.path)
-            let fails = sample.violations.contains(self.violation)
-            let outcome =
-                fails
-                ? "still violated"
-                : sample.verdict == .violated ? "another violation" : sample.verdict.rawValue
-            printer.say(
-                "  \(proposal.size): \(outcome) | at most \(SetRunner.text(ofTimeLeft: budget - clock.now)) left"
-            )
-            (sample.faults, sample.sentence) = ([], "\(sample.sentence) (\(proposal.size))")
-            if fails {
-                (result.file, result.run) = (try proposal.writeMovable(to: self.file), child.path)
-                for index in set.runs.indices {
-                    try set.runs[index].deleteFiles(in: self.directory)
-                }
-            } else {
-                try child.deleteFiles()
-                sample.directory = nil
-            }
-            set.runs.append(sample)
-            try SetReport(set).write(to: self.directory)
-            return fails
+        var progress = Progress(budget: budget, set: set, result: Result(violation: self.violation))
+        let smallest = try await self.recorded.untilViolation.shrunk(attempts: attempts) { next in
+            try await self.failingProposal(among: next, &progress)
         }
-        result.runs = set.runs.count
+        var result = progress.result
+        result.runs = progress.set.runs.count
         result.sentence =
             "No smaller experiment had the violation \(self.violation) in \(Figures.quantity(result.runs, "run"))."
         if result.file != nil {
@@ -127,5 +115,104 @@ package struct RunShrinker: Sendable {
             result.sentence += " The search was interrupted or used up its --budget."
         }
         return result
+    }
+
+    /// Runs proposals side by side, and returns the most promising one that has the violation.
+    private func failingProposal(
+        among next: () -> Experiment?,
+        _ progress: inout Progress
+    ) async throws -> Experiment? {
+        var best: Attempt?
+        var running: Set<Int> = []
+        try await self.jobs.perform { () -> Attempt? in
+            while best == nil, progress.result.complete, let proposal = next() {
+                guard let attempt = try await self.prepare(proposal, &progress) else { continue }
+                running.insert(attempt.number)
+                return attempt
+            }
+            return nil
+        } work: { attempt in
+            defer { try? Files.remove(Files.parent(of: attempt.child.options.argument)) }
+            return try await attempt.child.run(
+                among: self.jobs,
+                seeking: self.recorded.symptom,
+                within: attempt.limit
+            )
+        } finish: { attempt, sample in
+            running.remove(attempt.number)
+            if let sample {
+                let isBest =
+                    sample.violations.contains(self.violation)
+                    && attempt.number < best?.number ?? .max
+                if isBest { best = attempt }
+                try self.record(sample, of: attempt, isBest: isBest, &progress)
+            } else if progress.timeLeft <= 0 {
+                progress.result.complete = false
+            }
+            guard let best else { return true }
+            return running.contains { $0 < best.number }
+        }
+        if Task.isCancelled { progress.result.complete = false }
+        return best?.proposal
+    }
+
+    /// Nil for an invalid proposal, as with a restore whose backup was removed.
+    private func prepare(
+        _ proposal: Experiment,
+        _ progress: inout Progress
+    ) async throws -> Attempt? {
+        let number = progress.attempts + 1
+        // A run is named after its file.
+        let folder = self.directory.file("proposal-\(number)")
+        try Files.makeDirectories(folder)
+        var options = self.options
+        options.argument = try proposal.write(to: "\(folder)/\(proposal.name).yaml")
+        do { try await options.check() } catch let error
+            where error is YAMLError || error is UnfitExperiment
+        {
+            try Files.remove(folder)
+            return nil
+        }
+        progress.attempts = number
+        let child = ChildRun(options, number: number, in: self.directory)
+        return Attempt(proposal: proposal, number: number, child: child, limit: progress.timeLeft)
+    }
+
+    /// Only the files of the best run so far are kept.
+    private func record(
+        _ sample: RunSample,
+        of attempt: Attempt,
+        isBest: Bool,
+        _ progress: inout Progress
+    ) throws {
+        progress.failures = sample.directory == nil ? progress.failures + 1 : 0
+        guard progress.failures < SetRunner.failuresMax else {
+            throw SetRunner.failure(
+                of: "\(progress.failures) runs in a row",
+                sample,
+                in: self.directory
+            )
+        }
+        let size = attempt.proposal.size
+        var outcome = sample.verdict == .violated ? "another violation" : sample.verdict.rawValue
+        if sample.violations.contains(self.violation) { outcome = "still violated" }
+        self.printer.say(
+            "  \(self.label)\(size): \(outcome) | at most \(SetProgress.text(ofTimeLeft: progress.timeLeft)) left"
+        )
+        var sample = sample
+        (sample.faults, sample.sentence) = ([], "\(sample.sentence) (\(size))")
+        sample.number = attempt.number
+        if isBest {
+            progress.result.file = try attempt.proposal.writeMovable(to: self.file)
+            progress.result.run = attempt.child.path
+            for index in progress.set.runs.indices {
+                try progress.set.runs[index].deleteFiles(in: self.directory)
+            }
+        } else {
+            try attempt.child.deleteFiles()
+            sample.directory = nil
+        }
+        progress.set.runs.append(sample)
+        try SetReport(progress.set).write(to: self.directory)
     }
 }

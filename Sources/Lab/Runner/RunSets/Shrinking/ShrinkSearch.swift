@@ -7,21 +7,17 @@ package struct ShrinkSearch<Candidate: Sendable>: Sendable {
 
     /// Repeats each step while one of its proposals fails, and all steps until none does.
     ///
-    /// `fails` runs a case, and returns nil when the budget is spent.
+    /// `failing` runs proposals, and returns one that fails; nil if none does, or the budget is spent.
     package mutating func shrink(
         by steps: [Step],
-        fails: (Candidate) async throws -> Bool?
+        failing: ([Candidate]) async throws -> Candidate?
     ) async rethrows {
         var isSmaller = true
         while isSmaller {
             isSmaller = false
             for step in steps {
-                var proposals = step(self.smallest)[...]
-                while let proposal = proposals.popFirst() {
-                    guard let hasFailed = try await fails(proposal) else { return }
-                    guard hasFailed else { continue }
+                while let proposal = try await failing(step(self.smallest)) {
                     (self.smallest, isSmaller) = (proposal, true)
-                    proposals = step(proposal)[...]
                 }
             }
         }

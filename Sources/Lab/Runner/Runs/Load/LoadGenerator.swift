@@ -47,6 +47,7 @@ package actor LoadGenerator {
     /// Works from `start` to `end`, nanoseconds of the run's clock, or until the board shows a
     /// violation; the clients take turns.
     package nonisolated func run(from start: Int64, to end: Int64, board: RunBoard) async {
+        guard self.experiment.hasWorkload else { return await self.idle(until: end, board: board) }
         let count = self.experiment.clients
         let interval = max(1, Int64(Double(count) / self.experiment.rate * 1e9))
         await withDiscardingTaskGroup { group in
@@ -57,6 +58,13 @@ package actor LoadGenerator {
             }
         }
         await self.end()
+    }
+
+    /// Gives the user's programs the time of a load.
+    private nonisolated func idle(until end: Int64, board: RunBoard) async {
+        while self.recorder.clock.now < end, !board.isLoadOver {
+            guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { return }
+        }
     }
 
     private func end() {

@@ -15,6 +15,8 @@ package struct RunProgress: Sendable, Equatable {
     /// Whether the members report their leader, and their terms.
     package var hasLeaders = true
     package var hasTerms = true
+    /// False in a run without a workload.
+    package var hasRequests = true
     /// Whether the history is checked during the load, and not only after it.
     package var isChecking = true
 
@@ -53,13 +55,14 @@ package struct RunProgress: Sendable, Equatable {
         let active = self.board.active.map(\.title).joined(separator: ", ")
         let isViolated = self.board.violation != nil
         let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"
+        let outcomes = "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)"
         let parts: [String?] = [
             "\(Self.seconds(self.elapsed))\(total) \(self.board.phase.rawValue)",
             isViolated ? "VIOLATION FOUND" : nil,
             self.leadership(withTerm: !omitted.contains(.term)),
             active.isEmpty ? "no fault" : active,
-            omitted.contains(.throughput) ? nil : throughput,
-            "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)",
+            omitted.contains(.throughput) || !self.hasRequests ? nil : throughput,
+            self.hasRequests ? outcomes : nil,
             isViolated || !self.isChecking || omitted.contains(.noViolation) ? nil : "no violation",
         ]
         return parts.compactMap(\.self).joined(separator: " | ")

@@ -152,6 +152,7 @@ struct RunPhases: Sendable {
         await canary?.stop()
         await awaitPrograms()
         try await self.programs?.finish()
+        guard session.experiment.hasWorkload else { return session.enter(.final) }
 
         // Without a promise of fresh reads, the members may agree on data that the last fault has already lost.
         let expectations = session.experiment.expectations

@@ -91,7 +91,7 @@ package final class RunSession: Sendable {
         let header = HeaderKey.fields([
             .run: directory.id, .experiment: experiment.name, .seed: "\(facts.seed)",
             .cluster: facts.cluster, .store: facts.store, .security: facts.security,
-            .workload: experiment.workload.kinds.map(\.rawValue).joined(separator: "+"),
+            .workload: experiment.workloadName,
             .reads: experiment.workload.reads.rawValue,
             .clients: "\(experiment.clients)", .rate: experiment.rateText,
             .startedAt: ISO8601DateFormatter().string(from: Date()),
@@ -124,11 +124,11 @@ package final class RunSession: Sendable {
     /// Prints the run, its cluster and its workload, and then `details`.
     func announce(on cluster: String, seed: UInt64, _ details: [String]) {
         let experiment = self.experiment
+        let load =
+            ", \(Figures.quantity(experiment.clients, "client")), \(experiment.rateText) op/s"
         let lines = [
             "run \(self.directory.id): \(experiment.name) on \(cluster), seed \(seed)",
-            "workload \(experiment.workload.kinds.map(\.rawValue).joined(separator: "+")), "
-                + "\(Figures.quantity(experiment.clients, "client")), \(experiment.rateText) op/s for "
-                + experiment.durationText,
+            "workload \(experiment.workloadName)\(experiment.hasWorkload ? load : "") for \(experiment.durationText)",
         ]
         let flags = experiment.flags.map { "flag \($0.chosen(seed: seed).argument)" }
         let settings = experiment.settings.map { "setting \($0)".escapingControls }
@@ -195,7 +195,7 @@ package final class RunSession: Sendable {
         await canary?.start()
         let start = self.recorder.clock.now
         let end =
-            schedule != nil && self.experiment.isSequential
+            schedule != nil && self.experiment.extendsLoad
             ? Int64.max : start + self.experiment.duration
         let watching = [
             Task { await self.checkMeanwhile(under: schedule?.client) },
@@ -271,7 +271,8 @@ package final class RunSession: Sendable {
                 counts: counts,
                 board: self.board.snapshot
             )
-            progress.mayLastLonger = self.experiment.isSequential
+            progress.mayLastLonger = self.experiment.extendsLoad
+            progress.hasRequests = self.experiment.hasWorkload
             progress.isChecking =
                 self.experiment.model.hasRevisions && progress.board.checkProblem == nil
             progress.hasLeaders = !self.lacks.contains(.leader)

@@ -27,6 +27,8 @@ final class ScheduleRunner: Sendable {
     /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
     /// nanoseconds.
     private static let leaderWaitMin: Int64 = 2_000_000_000
+    /// The load that follows an operation which has outlasted the planned duration, in nanoseconds.
+    private static let finalLoad: Int64 = 2_000_000_000
     /// How long a violation may go unnoticed, in nanoseconds.
     private static let napMax: Int64 = 100_000_000
 
@@ -81,6 +83,11 @@ final class ScheduleRunner: Sendable {
             }
         }
         for step in self.queue.missedSteps { self.reportMiss(of: step) }
+        guard self.session.experiment.extendsLoad else { return }
+        _ = await self.waits(
+            until: max(start + self.duration, self.recorder.clock.now + Self.finalLoad)
+        )
+        self.board.finishSchedule()
     }
 
     private func noteDelay(of record: FaultRecord, plannedAt time: Int64) {
@@ -208,7 +215,9 @@ final class ScheduleRunner: Sendable {
 
     /// Waits for the faults that are to end before this one; false when the load ends first.
     private func awaitTurn(of index: Int, start: Int64) async -> Bool {
-        let end = start + self.duration
+        let extendsLoad =
+            self.session.experiment.extendsLoad && self.schedule.steps[index].fault.runsToCompletion
+        let end = extendsLoad ? Int64.max / 2 : start + self.duration
         if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
         self.queue.noteMiss(of: index)
@@ -312,10 +321,15 @@ final class ScheduleRunner: Sendable {
                 since: since,
                 holder: fault.targets.contains(.holder)
                     ? await self.events.services.awaitHolder() : nil,
-                origin: trigger == nil ? .request : .condition
+                origin: step.origin
             )
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
             await self.events.take(record)
+            if step.isDuringFaults == true,
+                !record.beganUnderFault(among: self.board.snapshot.faults)
+            {
+                self.session.note("\"\(step.fault)\" began while no fault was active")
+            }
             if step.fault.has(.cutsPower) {
                 try await self.recordUntestedFiles(of: record.resolved)
             }

@@ -42,9 +42,14 @@ struct ProgramRun: Sendable {
                 service.name = name
                 return service
             }
-            let hasProxies = cutOff.contains { $0.needsProgram || program.names.contains("\($0)") }
+            let canBeCutOff = cutOff.contains { $0.needsProgram || program.names.contains("\($0)") }
+            if canBeCutOff, !self.session.experiment.hasEtcdAPI {
+                self.session.note(
+                    "each instance of \(program.service.name) has its own network namespace, and so its own 127.0.0.1"
+                )
+            }
             try await self.client.send(
-                .launch(instances: instances, environment: environment, hasProxies: hasProxies)
+                .launch(instances: instances, environment: environment, canBeCutOff: canBeCutOff)
             )
         }
     }

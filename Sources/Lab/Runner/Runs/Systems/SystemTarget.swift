@@ -52,7 +52,11 @@ struct SystemTarget: LoadTarget {
     }
 
     private var cluster: ResolvedCluster { self.supervision.roster.access.cluster }
-    private var members: [ResolvedMember] { self.cluster.replicas }
+
+    /// The members to which the lab sends requests.
+    private var members: [ResolvedMember] {
+        self.supervision.session.experiment.hasWorkload ? self.cluster.replicas : []
+    }
 
     var version: Int { self.supervision.roster.version }
 
@@ -165,6 +169,7 @@ struct SystemTarget: LoadTarget {
         var problem: String?
         try await pollUntil(within: self.recoveryLimit, every: .milliseconds(200)) {
             let roleProblem = try await self.roleProblem()
+            problem = roleProblem
             // It writes without a leader too, because the first write may create the thing that has one.
             for client in clients {
                 guard let error = await Self.probe(.write, through: client) else {

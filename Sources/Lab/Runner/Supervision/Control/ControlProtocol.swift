@@ -32,7 +32,7 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     /// Every fault so far; answered by `faults`.
     case faults
     /// Start the instances of a program; answered by `done` when they are ready.
-    case launch(instances: [Service], environment: [String: String], hasProxies: Bool)
+    case launch(instances: [Service], environment: [String: String], canBeCutOff: Bool)
     /// How late the lab itself was so far; answered by `delays`.
     case delays
     /// The files that each member's last power loss did not test, such as mapped ones; answered by `files`.

@@ -23,6 +23,13 @@ package struct ClusterAdmin: Sendable {
     let isOwnedByRun: Bool
     /// The operation's number among the faults; 0 for a resumed operation.
     var faultID = 0
+    /// Whether the operation goes ahead while other members are down or cut off.
+    var overlapsFaults = false
+
+    /// Whether the operation overlaps a fault now, so that refusals and exits are to be expected.
+    var isUnderFault: Bool {
+        get async { await self.injector.hasTimedFault && self.overlapsFaults }
+    }
 
     /// How long a step may take.
     var limit: Duration {
@@ -128,6 +135,7 @@ package struct ClusterAdmin: Sendable {
             guard await !self.roster.isEnded else {
                 throw ControlError("cannot \(goal): the cluster was stopped")
             }
+            let wasUnderFault = await self.isUnderFault
             do {
                 if let value = try await step() { return value }
                 obstacle = "timed out"
@@ -142,7 +150,7 @@ package struct ClusterAdmin: Sendable {
                 obstacle = error.description
             }
             try await Task.sleep(for: .milliseconds(50))
-            if await transfer?.hasAdvanced() == true { deadline = .now + limit }
+            if await transfer?.hasAdvanced() == true || wasUnderFault { deadline = .now + limit }
         } while ContinuousClock.now < deadline
         throw ControlError("cannot \(goal) within \(limit.components.seconds) s: \(obstacle)")
     }
@@ -223,6 +231,7 @@ package struct ClusterAdmin: Sendable {
     /// Starts a member that has no process, and throws when it has used up its starts.
     func startIfDown(_ name: String, starts: inout Int) async throws {
         guard try await self.host.absence(of: name) != nil else { return }
+        if await self.isUnderFault { starts = min(starts, 1) }
         starts += 1
         guard starts <= 5 else { throw try await self.startFailure(of: name) }
         if starts > 1 { try await Task.sleep(for: .seconds(1)) }

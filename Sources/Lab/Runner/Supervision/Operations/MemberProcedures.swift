@@ -84,7 +84,9 @@ extension ClusterAdmin: MemberProcedures {
     /// Waits until the cluster can do without a member.
     func awaitSpare(_ member: ResolvedMember, _ pending: PendingOperation) async throws {
         // A member that is down costs the quorum nothing more.
-        guard try await self.host.absence(of: member.name) == nil, !pending.fault.isForced else {
+        guard try await self.host.absence(of: member.name) == nil, !pending.fault.isForced,
+            !self.overlapsFaults
+        else {
             return
         }
         try await self.retry("stop \(member.name)") {

@@ -38,7 +38,7 @@ extension OperationDriver {
         } catch let error as FaultNotReady {
             throw FaultNotReady("\(fault): \(error)")
         }
-        guard !self.isForced else { return }
+        guard !self.isForced, !self.admin.overlapsFaults else { return }
         do {
             try await self.checkQuorum(for: action.members, in: cluster)
         } catch let error as FaultNotReady {

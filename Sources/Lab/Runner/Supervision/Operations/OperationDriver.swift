@@ -24,6 +24,8 @@ actor OperationDriver: FaultDriver {
         self.admin = admin
     }
 
+    func note(_ origin: FaultOrigin) async { self.admin.overlapsFaults = origin == .overlap }
+
     func apply(_ fault: ActiveFault) async throws {
         self.admin.faultID = fault.id
         let admin = self.admin

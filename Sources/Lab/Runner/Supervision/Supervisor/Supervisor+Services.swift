@@ -53,16 +53,25 @@ extension Supervisor {
     func launch(
         _ instances: [Service],
         environment: [String: String],
-        hasProxies: Bool
+        canBeCutOff: Bool
     ) async throws {
+        let usesProxies = await self.roster.cluster.proxiesInstances
+        let network = canBeCutOff && !usesProxies ? await self.roster.network : nil
         for instance in instances {
             var environment = environment
             environment["TERN_INSTANCE"] = instance.name
-            let proxies = hasProxies ? try await InstanceLinks(self.roster.clients.access) : nil
+            let proxies =
+                canBeCutOff && usesProxies
+                ? try await InstanceLinks(self.roster.clients.access) : nil
             if let proxies {
                 environment[LabState.variable(for: "endpoints")] = await proxies.endpoints()
             }
-            try await self.services.install(instance, environment: environment, forwardsLines: true)
+            try await self.services.install(
+                instance,
+                environment: environment,
+                forwardsLines: true,
+                namespace: network?.connect(instance: instance.name)
+            )
             await self.faults.add(instance: instance, proxies: proxies)
         }
         try await self.start(instances, on: self.services)

@@ -286,8 +286,8 @@ extension Supervisor {
             return .faults(try await self.heal(id))
         case .faults:
             return .faults(await self.faults.records)
-        case .launch(let instances, let environment, let hasProxies):
-            try await self.launch(instances, environment: environment, hasProxies: hasProxies)
+        case .launch(let instances, let environment, let canBeCutOff):
+            try await self.launch(instances, environment: environment, canBeCutOff: canBeCutOff)
         case .delays:
             let apiDelays = await self.faults.apiserverLinks?.delays ?? []
             return .delays(

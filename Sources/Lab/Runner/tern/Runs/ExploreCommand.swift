@@ -11,7 +11,7 @@ struct ExploreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "explore",
         abstract: "Search for bugs with random experiments.",
-        usage: "tern explore [<options>]",
+        usage: "tern explore [<experiment>] [<options>] [-- <command> ...]",
         discussion: """
             Each seed draws a cluster, workloads, faults, operations and store flags for a short run. Failures are \
             grouped by symptom, and each finding is then shrunk and replayed. Exits with 1 if there is a finding, with 2 if \
@@ -19,6 +19,13 @@ struct ExploreCommand: AsyncParsableCommand {
             """,
         example: "tern explore --store etcd --for 30m"
     )
+
+    @Argument(
+        help:
+            "Experiment whose cluster, workload, programs and expectations all runs keep. The seeds then draw only schedules.",
+        completion: .file(extensions: ["yaml", "yml"])
+    )
+    var experiment: String?
 
     @Option(
         name: .customLong("for"),
@@ -101,14 +108,7 @@ struct ExploreCommand: AsyncParsableCommand {
     @Flag(help: "Also start the members of a system on damaged, empty and old disks.")
     var damageDisks = false
 
-    @Option(
-        name: .shortAndLong,
-        help: ArgumentHelp(
-            "Runs at the same time; each needs up to one processor.",
-            valueName: "count"
-        )
-    )
-    var jobs = 2
+    @OptionGroup var jobs: JobsOption
 
     @Option(
         help: ArgumentHelp(
@@ -126,6 +126,7 @@ struct ExploreCommand: AsyncParsableCommand {
     var out: String?
 
     @OptionGroup var options: OutputOptions
+    @OptionGroup(title: "For your own program") var program: ProgramOptions
 
     private static func range(_ text: String) throws -> ClosedRange<UInt64> {
         guard let match = text.wholeMatch(of: /(\d{1,15})(?:(\.\.\.?|-)(\d{1,15})?)?/),
@@ -171,13 +172,38 @@ struct ExploreCommand: AsyncParsableCommand {
         if self.resume, self.out == nil {
             throw ValidationError("--resume needs the search's directory in --out")
         }
-        if !(1...64).contains(self.jobs) {
-            throw ValidationError("--jobs must be from 1 to 64, not \(self.jobs)")
+        if self.experiment == nil, self.program.isGiven {
+            throw ValidationError(
+                "a program needs an experiment with its expectations, as in tern explore app-failover -- ./my-service"
+            )
+        }
+        if self.experiment != nil, self.workload != nil || !self.upgradeTargets.isEmpty {
+            throw ValidationError(
+                "--workload and --upgrade-to are for a search without an experiment"
+            )
         }
         if !(0...100).contains(self.replays) {
             throw ValidationError("--replays must be from 0 to 100, not \(self.replays)")
         }
         if self.time == 0 { throw ValidationError("--for must be greater than zero") }
+    }
+
+    private func space() throws -> SearchSpace {
+        guard let experiment = self.experiment else {
+            return try SearchSpace(
+                cluster: self.cluster,
+                store: self.store,
+                upgradeTargets: self.upgradeTargets,
+                workload: self.workload
+            )
+        }
+        var options = RunPlan.Options(
+            argument: experiment,
+            cluster: self.cluster,
+            store: self.store
+        )
+        self.program.apply(to: &options)
+        return try SearchSpace(schedulesOf: options)
     }
 
     func run() async throws {
@@ -187,17 +213,12 @@ struct ExploreCommand: AsyncParsableCommand {
         limits.shard = self.shard ?? .whole
         let isEndless = self.seeds?.upperBound ?? .max == .max
         limits.time = self.time ?? (isEndless ? 600_000_000_000 : nil)
-        var space = try SearchSpace(
-            cluster: self.cluster,
-            store: self.store,
-            upgradeTargets: self.upgradeTargets,
-            workload: self.workload
-        )
+        var space = try self.space()
         space.flags = self.flags
         space.settings = self.settings
         space.damagesDisks = self.damageDisks
         limits.shrinkTime = self.shrinkFor ?? space.shrinkTime
-        limits.jobs = self.jobs
+        limits.jobs = self.jobs.count
         limits.replays = self.replays
         let explorer = try Explorer(space, limits, out: self.out, resumes: self.resume)
         warnOfDebugBuild()

@@ -35,6 +35,16 @@ struct ProgramOptions: ParsableArguments {
     )
     var command: [String] = []
 
+    var isGiven: Bool {
+        !self.command.isEmpty || self.instances != nil || self.wait != nil || self.ready != nil
+    }
+
+    func apply(to options: inout RunPlan.Options) {
+        options.program = self.command
+        options.instances = self.instances
+        (options.wait, options.ready) = (self.wait, self.ready)
+    }
+
     func validate() throws {
         if self.ready?.isEmpty == true { throw ValidationError("--ready needs a text") }
         if let count = self.instances, !(1...Program.instancesMax).contains(count) {

@@ -25,6 +25,7 @@ struct ReplayCommand: AsyncParsableCommand {
     )
     var store: StoreChoice?
 
+    @OptionGroup var jobs: JobsOption
     @OptionGroup var launcher: LauncherOption
 
     @Option(help: "Directory of the runs. By default, a new directory in .tern/runs.")
@@ -38,6 +39,8 @@ struct ReplayCommand: AsyncParsableCommand {
         (options.store, options.launcher, options.directory) = (
             self.store, self.launcher.launcher, self.out
         )
-        try await self.options.run(SetRunner(replaying: recorded, options, rounds: self.rounds))
+        try await self.options.run(
+            SetRunner(replaying: recorded, options, rounds: self.rounds, jobs: self.jobs.count)
+        )
     }
 }

@@ -200,9 +200,7 @@ struct RunCommand: AsyncParsableCommand {
         options.data = self.initial.data
         options.clientTimeout = self.clientTimeout
         options.upgradeTarget = self.upgradeTo
-        options.program = self.program.command
-        options.instances = self.program.instances
-        (options.wait, options.ready) = (self.program.wait, self.program.ready)
+        self.program.apply(to: &options)
         options.dropsPercentiles = self.set.noPercentiles
         options.writeBudget = self.existing.writeBudget
         options.hasConsent = self.consent.yes
@@ -224,7 +222,8 @@ struct RunCommand: AsyncParsableCommand {
                 options,
                 rounds: self.set.rounds,
                 variations: self.set.vary,
-                untilViolation: self.set.untilViolation
+                untilViolation: self.set.untilViolation,
+                jobs: self.set.jobs.count
             )
         )
     }

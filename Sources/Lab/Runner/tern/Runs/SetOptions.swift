@@ -27,11 +27,20 @@ struct SetOptions: ParsableArguments {
     @Flag(help: "Stop at the first violation, and delete the runs that hold.")
     var untilViolation = false
 
+    @OptionGroup var jobs: JobsOption
+
     /// For the runs of a set, which checks the percentiles of all its runs together.
     @Flag(help: .private)
     var noPercentiles = false
 
     var isSet: Bool { self.rounds != nil || !self.vary.isEmpty || self.untilViolation }
+
+    func validate() throws {
+        guard self.jobs.count ?? 1 > 1, !self.untilViolation || !self.vary.isEmpty else { return }
+        throw ValidationError(
+            "--jobs needs --until-violation, without --vary; other runs measure times, and so take turns"
+        )
+    }
 }
 
 extension OutputOptions {

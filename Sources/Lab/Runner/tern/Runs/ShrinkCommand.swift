@@ -35,6 +35,7 @@ struct ShrinkCommand: AsyncParsableCommand {
     )
     var attempts = 2
 
+    @OptionGroup var jobs: JobsOption
     @OptionGroup var launcher: LauncherOption
 
     @Option(help: "New experiment file. By default, a file in .tern/runs.", completion: .file())
@@ -53,7 +54,8 @@ struct ShrinkCommand: AsyncParsableCommand {
         let shrinker = try await RunShrinker(
             RecordedRun(named: self.name),
             file: self.out,
-            launcher: self.launcher.launcher
+            launcher: self.launcher.launcher,
+            jobs: self.jobs.count
         )
         throw try await Interruption.whileWatching {
             let result = try await shrinker.run(

@@ -45,11 +45,15 @@ import Testing
         """
 
     private static func start(_ cluster: String, in shell: Shell) async throws {
+        try Self.write(cluster, in: shell)
+        try await shell.succeed("up", "toy.yaml")
+    }
+
+    private static func write(_ cluster: String, in shell: Shell) throws {
         try shell.write(cluster, to: "toy.yaml")
         try shell.write(Self.server + "\n", to: "server")
         try shell.write("db1\n", to: "leader")
         try shell.write("db1\ndb2\ndb3\n", to: "members")
-        try await shell.succeed("up", "toy.yaml")
     }
 
     private static func expect(
@@ -104,6 +108,44 @@ import Testing
             try await Self.start(Self.cluster.replacing(old, with: new), in: shell)
             try await Self.expect(command, says: words, succeeds: false, in: shell)
         }
+    }
+
+    /// The system refuses for longer than its timeout, forgets the change, or makes it although its others lack data.
+    @Test(arguments: [
+        ("db2", "exit 1", "true", 0), ("db3", "exit 0", "true", 0),
+        ("db3", "sed -i /db2/d members; exit 1", "false", 2),
+    ])
+    func `a removal starts during a fault, and keeps the data until the others have it`(
+        victim: String,
+        underFault: String,
+        caughtUp: String,
+        status: Int32
+    ) async throws {
+        let experiment = """
+            workload: none
+            program: {command: [sleep, "1000"]}
+            duration: 10s
+            schedule:
+              - {at: 0s, fault: kill \(victim), for: 9s}
+              - {at: 2s, fault: remove db2, duringFaults: true}
+            """
+        let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
+        let commands = "[sh, remove]\n        caughtUp: ['\(caughtUp)']"
+        try Self.write(
+            Self.cluster.replacing("[sed, -i, '/{name}/d', members]", with: commands),
+            in: shell
+        )
+        let removal = """
+            kill -0 "$(cat \(victim).pid)" || { touch overlapped; \(underFault); }
+            sed -i /db2/d members
+            """
+        try shell.write(removal, to: "remove")
+        let result = try await shell.tern("run", "try.yaml", "--keep", "--out", "run")
+        #expect(result.status == status, "\(result.output)\(result.errors)")
+        #expect(Files.exists(shell.path("overlapped")))
+        #expect(
+            Files.exists(shell.path("run/data/db2/tern-store/checked")) == (caughtUp == "false")
+        )
     }
 
     @Test func `a run holds through a rolling restart and a damaged spare`() async throws {

@@ -1,6 +1,7 @@
 import Chaos
 import ClusterModel
 import Faults
+import Launchers
 
 extension ServiceAdmin {
     /// Without IDs, an interrupted replacement starts over.
@@ -40,7 +41,7 @@ extension ServiceAdmin {
     /// In others it exits until it is added, and so is started again.
     private func join(_ member: ResolvedMember) async throws -> String {
         await self.claim(member)
-        try await self.persist("add \(member.name)") {
+        try await self.request("add \(member.name)") {
             try await self.admin.injector.start(member.name)
             try await self.change(member, toListed: true)
         }
@@ -52,11 +53,45 @@ extension ServiceAdmin {
     /// Some systems list a member for as long as it runs, so the list is checked after its end.
     private func leave(_ member: ResolvedMember) async throws {
         await self.claim(member)
-        try await self.persist("remove \(member.name)") {
+        try await self.request("remove \(member.name)") {
+            try await self.reviveAfterFaults(member)
             try await self.change(member, toListed: false)
+        }
+        if self.admin.overlapsFaults {
+            // These checks did not precede the command, and the member may have the last copy of a write.
+            try await self.persist("remove \(member.name)") {
+                try await self.admin.requireQuorum(without: member.name)
+                try await self.requireCopies(besides: member.name)
+            }
         }
         try await self.admin.destroy(member.name)
         try await self.confirm(member, isListed: false)
+    }
+
+    /// A heal leaves a claimed member down or frozen, but the system may need it for as long as it lists it.
+    private func reviveAfterFaults(_ member: ResolvedMember) async throws {
+        guard self.admin.overlapsFaults, await !self.admin.isUnderFault,
+            (try? await self.isListed(member)) != false
+        else { return }
+        if try await self.admin.host.snapshot(of: member.name).state == .paused {
+            try await self.admin.injector.unpause(member.name)
+        }
+        try await self.admin.injector.start(member.name)
+    }
+
+    /// Repeats a change until it succeeds.
+    ///
+    /// Under a fault, a leader may accept it and then be deposed, so it is made again after the heal.
+    private func request(_ goal: String, _ change: () async throws -> Void) async throws {
+        let wasUnderFault = await self.admin.isUnderFault
+        try await self.persist(goal, change)
+        guard await self.admin.isUnderFault || wasUnderFault else { return }
+        if await self.admin.isUnderFault {
+            await self.admin.roster.show("waiting for the end of the faults")
+        }
+        try await self.admin.retry(goal) { () -> Void? in await self.admin.isUnderFault ? nil : () }
+        try await Task.sleep(for: Self.settling)
+        try await self.persist(goal, change)
     }
 
     private func change(_ member: ResolvedMember, toListed isListed: Bool) async throws {
