@@ -112,13 +112,7 @@ package final class Capabilities: Sendable {
         guard !fault.isForced else {
             return "--force already starts it at once; remove one of them"
         }
-        let commands: [MaintenanceKey]
-        switch fault.operation {
-        case .upgrade, .downgrade, .rollingRestart: commands = []
-        // Only the list shows whether a command that failed has taken effect.
-        case .add: commands = [.members]
-        case .remove, .replace: commands = [.members, .caughtUp]
-        default:
+        guard let commands = fault.operation?.commandsDuringFaults else {
             return "that is only for add, remove, replace, upgrade, downgrade and restart --rolling"
         }
         return commands.lazy.compactMap { self.lack(of: .command($0)) }.first

@@ -30,6 +30,17 @@ public struct PlannedService: Codable, Hashable, Sendable {
 }
 
 extension ClusterOperation {
+    /// The further commands that it needs to start during a fault; nil if it cannot.
+    package var commandsDuringFaults: [MaintenanceKey]? {
+        switch self {
+        case .upgrade, .downgrade, .rollingRestart: []
+        // Only the list shows whether a command that failed has taken effect.
+        case .add: [.members]
+        case .remove, .replace: [.members, .caughtUp]
+        default: nil
+        }
+    }
+
     /// Its requirements on members without etcd's API.
     var requirementsOnService: [Capability] {
         let change = Capability.changes(mustBeScheduled: true)
