@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from . import shrinking, summary
 from .catalogue import read_catalogue
 from .comparison import Result, compare
-from .drawing import WAYS, draw_plan, draw_system
+from .drawing import MIXES, WAYS, draw_plan, draw_system
 from .lab import Lab
 from .plan import Plan
 
@@ -44,7 +44,8 @@ class Search:
             sys.exit(f"lab-truth: the lab accepts no step; try tern run {self.out}/catalogue/experiment.yaml")
 
         def try_seed(seed: int) -> Result | None:
-            if time.monotonic() > deadline or draw_system(seed, random.Random(seed)).way not in self.options.ways:
+            plan = draw_system(seed, random.Random(seed))
+            if time.monotonic() > deadline or plan.way not in self.options.ways or plan.mix not in self.options.mixes:
                 return None
             return self.perform(draw_plan(seed, kinds, self.accepts), f"seed-{seed}")
 
@@ -80,6 +81,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--count", type=int, default=300)
     parser.add_argument("--minutes", type=float, default=math.inf, help="start no seed after this time")
     parser.add_argument("--ways", nargs="+", choices=list(WAYS), default=list(WAYS), help="skip all other seeds")
+    parser.add_argument("--mixes", nargs="+", choices=list(MIXES), default=list(MIXES), help="skip all other seeds")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--shrink", type=int, default=20, metavar="RUNS", help="the runs to shrink a disagreement")
     parser.add_argument("--keep", action="store_true", help="also keep the folders of plans that agree")

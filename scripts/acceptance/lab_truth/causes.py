@@ -37,7 +37,7 @@ def can_reach_files(run: Run, kind: str) -> bool:
 
 def failed_step_causes(run: Run, step: ReportedStep) -> Iterator[str]:
     others = [other for other in run.steps if other is not step and other.members & step.members]
-    if any(other.span.overlaps(step.span) for other in others):
+    if run.plan.mix != "operations" and any(other.span.overlaps(step.span) for other in others):
         yield "overlapping steps"
     if not can_reach_files(run, step.kind):
         yield "a disk fault that the toy's calls avoid"
@@ -50,7 +50,7 @@ def failed_step_causes(run: Run, step: ReportedStep) -> Iterator[str]:
 def refused_step_causes(run: Run, fault: str, due: float) -> Iterator[str]:
     members = run.truth.members(run.end)
     has_overrun = any(step.span.has(run.load.end) for step in run.steps)
-    if not run.plan.is_sequential:
+    if not run.plan.is_sequential and run.plan.mix != "operations":
         if any(step.span.overlaps(Span(due, run.load.end if has_overrun else due + 0.2)) for step in run.steps):
             yield "overlapping steps"
         if any(vacancy.widened(0.3).has(due) for vacancy in figures.vacancies(run)):
@@ -86,7 +86,8 @@ def true_causes(run: Run) -> Iterator[str]:
         yield "no leader at the end"
     if any(member in run.sentences for member in check_data.unreadable_members(run)):
         yield "a member that cannot read"
-    if "tooFewOperations" in reasons and sum(request.is_ok for request in run.workload) < 100:
+    acknowledged = sum(request.is_ok for request in run.workload)
+    if "tooFewOperations" in reasons and acknowledged < 100 and run.plan.workload != "none":
         yield "few acknowledged requests"
     writes = [request for request in run.workload if request.writes]
     if writes and not any(request.is_ok for request in writes):

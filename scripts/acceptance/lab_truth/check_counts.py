@@ -8,14 +8,14 @@ from .spans import Span
 
 def check_acknowledged(run: Run) -> Iterator[Disagreement]:
     writes = [request for request in run.workload if request.writes and request.is_acknowledged]
-    reported = run.verdict["acknowledgedWrites"]
+    reported = run.verdict["acknowledgedWrites"] or 0
     if not run.is_interrupted and not sum(map(run.has_reached_lab, writes)) <= reported <= len(writes):
         yield Disagreement("acknowledged-count", f"{len(writes)} writes were acknowledged, and the lab says {reported}")
 
 
 def check_failed_share(run: Run) -> Iterator[Disagreement]:
     reported = run.verdict["failedRequests"]
-    if reported["time"] and not run.is_interrupted:
+    if reported and reported["time"] and not run.is_interrupted:
         share = reported["failedTime"] / reported["time"]
         least, most = figures.failed_share(run)
         if not least <= share <= most:

@@ -6,7 +6,7 @@ from .run import Disagreement, Run
 from .spans import Span
 from .truth import Request
 
-OTHER_KINDS = ("member-crash", "two-leaders")
+OTHER_KINDS = ("member-crash", "two-leaders", "exclusive")
 DATA_CHECKS = ("linearizable", "set", "isolation", "lostAcks")
 # The lab's times of a request enclose the client's by less than this, unless it is late.
 PIPE_TIME = 0.15
@@ -93,7 +93,7 @@ def check_violations(run: Run) -> Iterator[Disagreement]:
 
 
 def check_lost_count(run: Run) -> Iterator[Disagreement]:
-    if run.plan.workload == "register" or run.expectations["lostAcks"]["status"] != "violated":
+    if run.plan.workload in ("register", "none") or run.expectations["lostAcks"]["status"] != "violated":
         return
     least = sum(map(run.has_reached_lab, affected_writes(run, "lose", run.observed.end)))
     most = len(affected_writes(run, "lose", run.end))

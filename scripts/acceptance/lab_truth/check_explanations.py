@@ -51,7 +51,8 @@ def check_members(run: Run) -> Iterator[Disagreement]:
 
 
 def check_first_moment(run: Run) -> Iterator[Disagreement]:
-    if "explanations" not in run.verdict or not run.verdict["violations"]:
+    # A violation of exclusivity has a witness in place of an explanation.
+    if "explanations" not in run.verdict or all(entry["kind"] == "exclusive" for entry in run.verdict["violations"]):
         return
     if not run.verdict["explanations"]:
         yield Disagreement("unexplained", run.verdict["sentence"])

@@ -4,7 +4,7 @@ import random
 from collections.abc import Callable
 
 from .catalogue import Kind
-from .plan import HABITS, Plan, Step
+from .plan import CHANGE_HABITS, HABITS, PLAIN_HABITS, Plan, Step
 
 # Each defect with the kinds of step that concern it. Half of the steps are drawn from those, in any order.
 DEFECTS = {
@@ -20,6 +20,7 @@ DEFECTS = {
     "reuses-terms": ["kill", "isolate"],
 }
 WAYS = {"run": 47, "interrupted": 4, "set": 3, "search": 5, "assessment": 1}
+MIXES = {"plain": 4, "operations": 1, "program": 1}
 LIMITS = {"newLeaderWithin": [0.6, 1.5, 8], "writeOutage": [0.6, 1.5, 8], "failedRequests": [0.05, 0.3, 0.9]}
 ATTEMPTS_MAX = 50
 # An operation waits for the one before it, so a schedule with fixed times must leave room.
@@ -28,12 +29,12 @@ OPERATION_SECONDS = 5
 
 def draw_system(seed: int, generator: random.Random) -> Plan:
     way = generator.choices(list(WAYS), list(WAYS.values()))[0]
-    habits = {name: generator.choice(values) for name, values in HABITS.items()}
+    habits = PLAIN_HABITS | {name: generator.choice(values) for name, values in HABITS.items()}
     workload = "set" if way == "assessment" else generator.choice(["set", "set", "register", "append"])
     limits = {name: generator.choice(values) for name, values in LIMITS.items() if generator.random() < 0.35}
     if habits["role"] == "none":
         limits.pop("newLeaderWithin", None)
-    return Plan(
+    plan = Plan(
         seed=seed, way=way, habits=habits, workload=workload,
         members=generator.choice([1, 2, 2, 3, 3, 3, 3, 4, 5]),
         defect=generator.choice(list(DEFECTS)) if generator.random() < 0.8 else None,
@@ -42,6 +43,42 @@ def draw_system(seed: int, generator: random.Random) -> Plan:
         limits={} if way in ("search", "assessment") else limits,
         is_sequential=generator.random() < 0.65,
         interrupt_after=generator.choice([2, 4, 6]), freezes_lab=generator.random() < 0.5)
+    return plan if way == "assessment" else draw_mix(plan, generator)
+
+
+def draw_mix(plan: Plan, generator: random.Random) -> Plan:
+    plan = dataclasses.replace(plan, mix=generator.choices(list(MIXES), list(MIXES.values()))[0])
+    if plan.mix == "operations":
+        habits = plan.habits | {name: generator.choice(values) for name, values in CHANGE_HABITS.items()}
+        return dataclasses.replace(plan, habits=habits, members=max(3, plan.members), is_sequential=False)
+    if plan.mix == "program":
+        if generator.random() < 0.5:
+            plan = dataclasses.replace(plan, workload="none", limits={}, defect=None)
+        defect = generator.choice([plan.defect, "keeps-acting"])
+        return dataclasses.replace(plan, defect=defect, promises_isolation=False)
+    return plan
+
+
+def draw_operation_during_fault(plan: Plan, generator: random.Random, members: list[str]) -> tuple[Step, ...]:
+    targets = members if plan.habits["role"] == "none" else [*members, "@leader", "@follower"]
+    victim, target = generator.sample(targets, 2)
+    kind = generator.choice(["kill", "pause", "isolate", "blackhole", "power-loss"])
+    # The longest outlasts the time limit of the commands.
+    length = generator.choice([3, 3, 5, 12])
+    operation = generator.choice([*["add", f"remove {target}", f"replace {target}"] * 2,
+                                  f"upgrade {target}", "downgrade", "restart @all --rolling"])
+    last = Step(operation, generator.choice([0.4, 1.2]))
+    if operation == "downgrade":
+        return Step(f"upgrade {target}"), Step(f"{kind} {victim}", OPERATION_SECONDS, length), last
+    return Step(f"{kind} {victim}", 1, length), last
+
+
+def draw_program_step(generator: random.Random, members: list[str]) -> Step:
+    words = [generator.choice(["isolate", "blackhole", "cut", "kill", "pause"]),
+             generator.choice(["app1", "@holder", "@holder"])]
+    if words[0] == "cut":
+        words.append(",".join(generator.sample(members, generator.randint(1, len(members)))))
+    return Step(" ".join(words), generator.choice([0.4, 1]), generator.choice([0.7, 2, 3]))
 
 
 def is_useful(plan: Plan, step: Step) -> bool:
@@ -64,13 +101,18 @@ def draw_plan(seed: int, kinds: list[Kind], accepts: Callable[[Plan], bool]) -> 
     generator = random.Random(seed)
     plan = draw_system(seed, generator)
     # Older releases refuse the key for terms.
-    if plan.habits["reportsTerms"] and not accepts(dataclasses.replace(plan, steps=(Step("restart db1"),))):
+    if plan.habits["reportsTerms"] and not accepts(dataclasses.replace(plan, steps=(Step("kill db1"),))):
         plan = dataclasses.replace(plan, habits=plan.habits | {"reportsTerms": False})
     if plan.way in ("search", "assessment"):
         return plan
     favoured = [kind for kind in kinds if kind.name in DEFECTS.get(plan.defect or "", [])]
     favoured = favoured or [kind for kind in kinds if kind.is_operation]
     members = [f"db{number + 1}" for number in range(plan.members)]
+    # These steps get no dry run, so that a refusal is a disagreement.
+    if plan.mix == "operations":
+        return dataclasses.replace(plan, steps=draw_operation_during_fault(plan, generator, members))
+    if plan.mix == "program":
+        plan = dataclasses.replace(plan, steps=(draw_program_step(generator, members),))
     count = generator.randint(2, 5)
     has_operation = False
     for _ in range(ATTEMPTS_MAX):
@@ -82,10 +124,12 @@ def draw_plan(seed: int, kinds: list[Kind], accepts: Callable[[Plan], bool]) -> 
         delay = generator.choice([0.4, 1])
         if kind.is_operation and has_operation and not plan.is_sequential:
             delay += OPERATION_SECONDS
-        longer = dataclasses.replace(plan, steps=(*plan.steps, Step(fault, delay, length)))
-        if is_useful(plan, longer.steps[-1]) and accepts(longer):
+        hits_program = plan.mix == "program" and generator.random() < 0.5
+        step = draw_program_step(generator, members) if hits_program else Step(fault, delay, length)
+        longer = dataclasses.replace(plan, steps=(*plan.steps, step))
+        if is_useful(plan, step) and accepts(longer):
             plan = longer
-            has_operation |= kind.is_operation
+            has_operation |= kind.is_operation and not hits_program
         if len(plan.steps) == count:
             break
     return plan

@@ -20,7 +20,8 @@ def arguments(plan: Plan) -> list[str]:
         case "set":
             return ["run", "experiment.yaml", "--repeat", "2"]
         case "search":
-            return ["explore", "--cluster", "cluster.yaml", "--seeds", str(plan.seed), "--jobs", "1",
+            subject = ["experiment.yaml"] if plan.mix == "program" else ["--cluster", "cluster.yaml"]
+            return ["explore", *subject, "--seeds", str(plan.seed), "--jobs", "1",
                     "--shrink-for", "0s", "--replays", "0", "--damage-disks"]
         case "assessment":
             return ["run", "assess", "--cluster", "cluster.yaml", "--seed", str(plan.seed)]

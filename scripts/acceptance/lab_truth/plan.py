@@ -5,6 +5,8 @@ import pathlib
 import sys
 from typing import Any
 
+from .spans import Span
+
 Document = dict[str, Any]
 PACKAGE = pathlib.Path(__file__).resolve().parent
 
@@ -27,7 +29,13 @@ HABITS: dict[str, list[Any]] = {
     "reportsTerms": [False, True],
     "namesServer": [False, True, True],
 }
-PLAIN_HABITS = {name: values[0] for name, values in HABITS.items()}
+# Those of the commands `add` and `remove`, in plans with operations during faults.
+CHANGE_HABITS: dict[str, list[Any]] = {
+    "changeNeedsAll": [False, True],
+    "changeAnswer": ["succeeds", "succeeds", "fails", "fails", "hangs"],
+}
+PLAIN_HABITS = {name: values[0] for name, values in (HABITS | CHANGE_HABITS).items()}
+OPERATIONS_DURING_FAULTS = ("add", "remove", "replace", "upgrade", "downgrade", "restart")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,6 +54,7 @@ class Step:
 class Plan:
     seed: int = 1
     way: str = "run"
+    mix: str = "plain"
     members: int = 3
     defect: str | None = None
     habits: Document = dataclasses.field(default_factory=PLAIN_HABITS.copy)
@@ -67,13 +76,14 @@ class Plan:
 
     def __str__(self) -> str:
         steps = (", then " if self.is_sequential else ", with ").join(step.fault for step in self.steps)
-        return f"{self.way}, {self.workload} on {self.members}, {self.defect or 'no defect'}: {steps or 'no schedule'}"
+        system = f"{self.workload} on {self.members}, {self.defect or 'no defect'}"
+        return f"{self.way}, {self.mix}, {system}: {steps or 'no schedule'}"
 
     def write(self, folder: pathlib.Path) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         (folder / "plan.json").write_text(json.dumps(dataclasses.asdict(self)))
         (folder / "cluster.yaml").write_text(json.dumps(self.cluster(folder)))
-        (folder / "experiment.yaml").write_text(json.dumps(self.experiment()))
+        (folder / "experiment.yaml").write_text(json.dumps(self.experiment(folder)))
 
     @property
     def isolation(self) -> str:
@@ -85,14 +95,15 @@ class Plan:
         return program("server", version, "{dataDirectory}")
 
     def cluster(self, folder: pathlib.Path) -> Document:
-        place = {"directory": str(PACKAGE), "environment": {"TOY_HOME": str(folder)}}
         maintenance = {
             "add": program("admin", "add"), "remove": program("admin", "remove"), "caughtUp": ["true"],
             "upgrade": self.server("2"), "operations": {"checkpoint": program("admin", "checkpoint")}, "timeout": "10s",
         }
+        if self.mix == "operations":
+            maintenance |= {name: program("admin", name) for name in ("members", "caughtUp")}
         service = {
             "name": "db", "members": self.members, "command": self.server("1"), "maintenance": maintenance,
-            "ready": {"output": "listening", "timeout": "15s"}, **place,
+            "ready": {"output": "listening", "timeout": "15s"}, **place(folder),
         }
         if self.habits["role"] != "none":
             service["role"] = "client" if self.habits["role"] == "client" else [f"{PACKAGE}/toy/role.sh"]
@@ -101,25 +112,58 @@ class Plan:
             maintenance["moveLeader"] = program("admin", "moveLeader")
         if self.habits["demotion"] == "exits" or self.defect == "panics-on-rejoin":
             service["restart"] = "on-failure"
-        system = {"name": "toy", "client": program("client"), "services": [service], **place}
+        system = {"name": "toy", "client": program("client"), "services": [service], **place(folder)}
         if self.way in ("search", "assessment"):
             system["promises"] = self.promises()
         return {"apiVersion": "tern/v1", "kind": "Cluster", "name": "toy", "system": system}
 
     def promises(self) -> Document:
-        promises = {"linearizable": not self.allows_stale_reads, "failoverTime": "3s", "workloads": [self.workload]}
+        promises = {"linearizable": not self.allows_stale_reads, "failoverTime": "3s"}
+        if self.workload != "none":
+            promises["workloads"] = [self.workload]
         if self.promises_isolation or self.workload == "append":
             promises["isolation"] = self.isolation
         return promises
 
-    def experiment(self) -> Document:
-        schedule = []
+    def times(self) -> list[Span]:
+        """When each step is due, from the start of the load."""
+        spans = []
         start = end = 0.5
         for step in self.steps:
             start = (end if self.is_sequential else start) + step.delay
-            end = max(end, start + step.length)
-            length = {"for": milliseconds(step.length)} if step.length else {}
-            schedule.append({"at": milliseconds(start), "fault": step.fault, **length})
+            end = start + step.length
+            spans.append(Span(start, end))
+        return spans
+
+    def schedule(self) -> list[Document]:
+        entries = []
+        for step, span in zip(self.steps, self.times(), strict=True):
+            entry: Document = {"at": milliseconds(span.start), "fault": step.fault}
+            if step.length:
+                entry["for"] = milliseconds(step.length)
+            if self.mix == "operations" and step.kind in OPERATIONS_DURING_FAULTS:
+                entry["duringFaults"] = True
+            entries.append(entry)
+        return entries
+
+    def experiment(self, folder: pathlib.Path) -> Document:
+        end = max((span.end for span in self.times()), default=0.5)
+        experiment = {
+            "apiVersion": "tern/v1", "kind": "Experiment", "cluster": "cluster.yaml", "seed": self.seed,
+            "duration": milliseconds(end + 1.5), "sequential": self.is_sequential, "schedule": self.schedule(),
+            **self.load(),
+        }
+        if self.mix == "program":
+            experiment["program"] = {
+                "command": program("lock"), "instances": 2, "ready": {"output": "started"}, **place(folder),
+            }
+            experiment["expectations"]["exclusive"] = True
+        return experiment
+
+    def load(self) -> Document:
+        """The experiment's keys for the workload and its expectations."""
+        if self.workload == "none":
+            return {"workload": "none", "expectations": {}}
         expectations: Document = {name: f"{limit:.0%}" if name == "failedRequests" else milliseconds(limit)
                                   for name, limit in self.limits.items()}
         if self.workload == "append":
@@ -128,11 +172,13 @@ class Plan:
             expectations["linearizable"] = not self.allows_stale_reads
         size = {"writesPerKey": 20} if self.workload == "set" else {"keys": 3}
         return {
-            "apiVersion": "tern/v1", "kind": "Experiment", "cluster": "cluster.yaml", "seed": self.seed,
             "workload": {"kind": self.workload, **size}, "rate": 20, "clients": 2, "clientTimeout": "500ms",
-            "duration": milliseconds(end + 1.5), "sequential": self.is_sequential, "schedule": schedule,
             "expectations": expectations,
         }
+
+
+def place(folder: pathlib.Path) -> Document:
+    return {"directory": str(PACKAGE), "environment": {"TOY_HOME": str(folder)}}
 
 
 def program(module: str, *arguments: str) -> list[str]:

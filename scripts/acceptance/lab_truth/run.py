@@ -24,6 +24,10 @@ class ReportedStep:
     members: set[str]
     report: Document
 
+    @property
+    def instances(self) -> set[str]:
+        return {name for name in self.members if name.startswith("app")}
+
 
 class Run:
     """Only the times of the phases and the lab's own delays come from the history."""
@@ -43,7 +47,7 @@ class Run:
         # The canary goes on during the recovery.
         self.observed = Span(self.load.start, phases.get("final", self.end))
         self.is_interrupted = ending["interrupted"] and ending["status"] == 130
-        self.timeout = self.verdict["run"]["clientTimeout"] / 1e9
+        self.timeout = (self.verdict["run"]["clientTimeout"] or 0) / 1e9
         self.stalls = [Span(*stall) for stall in ending["stalls"]]
         self.lab_delays = [Span(self.time(event["time"] - event["length"]), self.time(event["time"]))
                            for event in events if event["event"] == "delay"]

@@ -41,6 +41,7 @@ def summarize(results: list[Result]) -> str:
     return "\n".join([
         *lines,
         f"Ways: {tally([result.plan.way for result in results])}",
+        f"Mixes: {tally([result.plan.mix for result in results])}",
         f"Verdicts: {tally([verdict for result in results for verdict in result.verdicts])}",
         f"Plans with an explained violation: {sum(result.is_explained for result in results)}",
         f"True causes of Inconclusive: {tally([cause for result in results for cause in result.causes])}",

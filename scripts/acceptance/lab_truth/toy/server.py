@@ -8,9 +8,9 @@ import sys
 import time
 
 from .disk import Disk
-from .election import Election, leave
+from .election import CONTACT_TIMEOUT, Election, leave
 from .peers import Peers
-from .shared import ADDRESS, DEFECT, HABITS, PORT, encode, note
+from .shared import ADDRESS, DEFECT, HABITS, NAME, PORT, encode, note
 from .state import State
 from .store import Store, Unavailable
 
@@ -85,6 +85,11 @@ class Server:
             return self.role()
         if time.time() > request["deadline"]:
             return None
+        if request["op"] == "contacts":
+            peers = [name for name, last in self.peers.confirmed.items() if time.time() - last < CONTACT_TIMEOUT]
+            return {"outcome": "ok", "members": [NAME, *peers]}
+        if request["op"] == "lock":
+            return self.lock(request["owner"])
         try:
             if request["op"] == "checkpoint":
                 self.disk.checkpoint()
@@ -94,6 +99,12 @@ class Server:
             return refusal(request, error.strerror or str(error))
         except Unavailable:
             return None if HABITS["refusal"] == "hangs" else refusal(request, "no leader")
+
+    def lock(self, owner: int) -> dict:
+        if not self.election.leads:
+            return {"outcome": "ok"}
+        self.state.propose("lock", owner=owner)
+        return {"outcome": "ok", "token": self.state.lock_token if self.state.lock_owner == owner else None}
 
     def role(self) -> dict:
         if HABITS["roleFails"] and 3 < (time.time() - self.store.started_at) % 12 < 5.5:

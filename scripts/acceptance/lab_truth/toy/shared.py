@@ -4,11 +4,12 @@ import os
 import time
 
 PORT = 7000
-NAME = os.environ["TERN_MEMBER"]
-ADDRESS = os.environ["TERN_ADDRESS"]
+NAME = os.environ.get("TERN_INSTANCE") or os.environ["TERN_MEMBER"]
+ADDRESS = os.environ.get("TERN_ADDRESS", "")
 HOME = os.environ["TOY_HOME"]
-# Each run of a set has its own data directories, and so gets its own logs.
-FOLDER = f"{HOME}/truth/" + os.path.relpath(os.environ["TERN_DATA_DIR"], HOME).replace(NAME, "").replace("/", "_")
+RUN = os.path.dirname(os.environ.get("TERN_SHARED_DIR", "")) or os.environ["TERN_DATA_DIR"].rpartition("/data/")[0]
+# Each run of a set has its own directory, and so gets its own logs.
+FOLDER = f"{HOME}/truth/" + os.path.relpath(RUN, HOME).replace("/", "_")
 
 with open(f"{HOME}/plan.json", encoding="utf-8") as plan_file:
     PLAN = json.load(plan_file)

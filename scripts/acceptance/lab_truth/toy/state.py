@@ -6,6 +6,8 @@ import json
 
 from .shared import PLAN, Log
 
+LEASE = 1
+
 
 class State:
     def __init__(self) -> None:
@@ -21,6 +23,12 @@ class State:
         self.commits: dict[str, dict] = {}
         self.writes: dict[str, list[tuple[str, dict]]] = {}
         self.lost: set[str] = set()
+        self.lock_owner = 0
+        self.lock_token = 0
+        self.lock_expiry = 0.0
+        self.action_count = 0
+        # For each token, the sequence number of its last action, or None if the ledger refused that.
+        self.last_actions: dict[int, int | None] = {}
         self.refresh()
 
     def propose(self, event: str, **fields: object) -> None:
@@ -56,3 +64,13 @@ class State:
                     self.writes.setdefault(key, []).append((value, record))
             case "lose":
                 self.lost.update(record["ids"])
+            case "lock":
+                if record["time"] > self.lock_expiry:
+                    self.lock_owner = record["owner"]
+                    self.lock_token += 1
+                if record["owner"] == self.lock_owner:
+                    self.lock_expiry = record["time"] + LEASE
+            case "act":
+                self.action_count += 1
+                is_refused = record["fenced"] and record["token"] < max(self.last_actions, default=0)
+                self.last_actions[record["token"]] = None if is_refused else self.action_count
