@@ -31,8 +31,37 @@ actor InterimReads {
             let limit = experiment.expectations.lostAcks
         else { return }
         let clients = FinalClient.all(of: self.target, session: self.session)
-        await self.readUntilSettled(through: clients, before: "\(step)", lossesMax: limit)
+        if await !self.isConfirmedUnderFault(through: clients, before: "\(step)", lossesMax: limit)
+        {
+            await self.readUntilSettled(through: clients, before: "\(step)", lossesMax: limit)
+        }
         for client in clients { await client.shutdown() }
+    }
+
+    /// Asks just one connected member, because the timeouts of the others could make the step miss the fault.
+    private func isConfirmedUnderFault(
+        through clients: [FinalClient],
+        before step: String,
+        lossesMax: Int
+    ) async -> Bool {
+        guard let status = try? await self.supervision.client.status(), !status.activeFaults.isEmpty
+        else { return false }
+        let clock = self.recorder.clock
+        let start = clock.now
+        let links = Reachability(
+            members: clients.map(\.name),
+            under: status.activeFaults,
+            at: clock.origin + start
+        )
+        let connected = await self.usable(clients).filter { !links.isCutOff($0.name) }
+        guard let reader = connected.first(where: { $0.name == status.leader }) ?? connected.first,
+            await reader.readEverything(label: History.interimLabel, attempts: 1)
+        else { return false }
+        let reads = FinalElements(
+            of: self.recorder.inspect(\.self),
+            interim: .init(step: step, start: start, time: start...clock.now)
+        )
+        return reads.unconfirmed.count <= lossesMax
     }
 
     private func readUntilSettled(
