@@ -8,7 +8,7 @@ package enum Takeover: Sendable, Hashable {
     case notNeeded
     /// The holder acted again after the fault before another instance did, or no instance acted.
     case missing
-    /// Another fault hit the holder too, so the time of the takeover belongs to neither.
+    /// Another fault was active too, so the time of the takeover belongs to neither.
     case shared
     /// The time from the fault's request to the first action of another instance; the longest of all resources.
     case by(instance: String, after: Int64)
@@ -40,9 +40,8 @@ package enum Takeover: Sendable, Hashable {
         if successors.contains(nil) {
             self = .missing
         } else if let last = successors.compactMap(\.self).max(by: { $0.time < $1.time }) {
-            let hit = holders.values.filter(targets.contains)
             let isShared = faults.contains {
-                $0.id != fault.id && $0.touches(hit) && $0.requestedStart < last.time
+                $0.id != fault.id && $0.requestedStart < last.time
                     && fault.requestedStart < $0.end ?? .max
             }
             self =

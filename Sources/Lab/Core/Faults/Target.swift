@@ -82,7 +82,9 @@ extension Target: CustomStringConvertible {
         }
         guard text.first != "@" else {
             let roles = Self.roles.map(\.description).joined(separator: ", ")
-            throw FaultSyntaxError("\"\(text)\" is not a role: choose one of \(roles), @zone:NAME")
+            throw FaultSyntaxError(
+                "\"\(text)\" is not a role: choose one of \(roles), @zone:NAME, @holder, @apps"
+            )
         }
         guard text != "--for" else {
             throw FaultSyntaxError(

@@ -11,6 +11,7 @@ package struct Caveat: Sendable, Hashable, Codable {
     package struct Kind: RawRepresentable, Sendable, Hashable, Codable {
         package static let omittedSteps = Self(rawValue: "omittedSteps")
         package static let idleSteps = Self(rawValue: "idleSteps")
+        package static let idleProgram = Self(rawValue: "idleProgram")
         package static let untestedFiles = Self(rawValue: "untestedFiles")
         package static let uncheckedIsolation = Self(rawValue: "uncheckedIsolation")
         package static let uncheckedFailover = Self(rawValue: "uncheckedFailover")
@@ -50,12 +51,24 @@ extension Judgement {
             MappedFilesEvent.sentence(on: history).map {
                 Caveat(kind: .untestedFiles, sentence: $0)
             },
+            self.idleProgram,
             lacksTransactions ? .uncheckedIsolation : nil,
         ].compactMap(\.self)
     }
 
     /// The caveats that the account of the faults does not include.
     var caveatSentences: [String] { self.caveats.filter { $0.kind != .idleSteps }.map(\.sentence) }
+
+    /// A lock that stays blocked for ever never has two holders.
+    private var idleProgram: Caveat? {
+        guard let action = self.course.program.events.last(where: { $0.kind == .act }),
+            let heal = self.course.faults.compactMap(\.requestedEnd).max(), action.time < heal
+        else { return nil }
+        return Caveat(
+            kind: .idleProgram,
+            sentence: "Your program did not act after the last fault, so it may not have recovered."
+        )
+    }
 
     /// The parts of the schedule that did not happen as planned.
     private var omissions: String? {

@@ -26,6 +26,12 @@ struct BoardPlan: Sendable {
     }
 
     private mutating func adapt(to system: ReplicatedSystem) throws {
+        guard !system.client.command.isEmpty else {
+            throw UnfitExperiment(
+                description:
+                    "the board sends requests, so it needs the key system.client in the cluster file; tern status does not"
+            )
+        }
         // Each client is a process.
         self.experiment.clients = 2 * system.mainMembers.count
         self.preparesClients = true

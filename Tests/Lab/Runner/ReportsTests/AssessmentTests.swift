@@ -159,8 +159,10 @@ import Verdicts
                 .by(instance: "app2", after: 2_400_000_000), .notNeeded, .missing,
             ]
         )
-        try run.fault("kill app1", on: ["app1"], 2_000..<4_000)
-        #expect(run.report().assessment.events.count { $0.takeover == .shared } == 2)
+        #expect(!report.judgement.caveats.contains { $0.kind == .idleProgram })
+        try run.fault("pause n1", on: ["n1"], 2_000..<9_500)
+        #expect(run.report().assessment.events.count { $0.takeover == .shared } == 1)
+        #expect(run.report().judgement.caveats.contains { $0.kind == .idleProgram })
         #expect(report.clusterOutages.isEmpty)
         #expect(
             report.text(as: .html).contains("#3 pause app2")

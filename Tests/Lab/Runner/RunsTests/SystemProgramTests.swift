@@ -95,7 +95,8 @@ import Testing
         let shell = try self.shell(
             "expectations: {exclusive: true}\nschedule: [{at: 1s, fault: pause @holder, for: 40s}]"
         )
-        let space = try SearchSpace(schedulesOf: .init(argument: shell.path("try.yaml")))
+        var space = try SearchSpace(schedulesOf: .init(argument: shell.path("try.yaml")))
+        space.excludedKinds = [.powerLoss]
         let draws = try (UInt64(1)...8).map {
             try Experiment.load(space.writeExperiment(seed: $0, to: shell.path("drawn.yaml")))
         }
@@ -103,6 +104,7 @@ import Testing
         let steps = draws.flatMap(\.steps)
         #expect(steps.contains { $0.fault.targets == [.holder] && $0.duration == 40_000_000_000 })
         #expect(!steps.contains { $0.fault.link != nil && $0.fault.targets.contains(.holder) })
+        #expect(!steps.contains { $0.fault.kind == .powerLoss })
         #expect(steps.contains { !$0.fault.targets.contains(.holder) })
     }
 }

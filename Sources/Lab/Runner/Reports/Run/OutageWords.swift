@@ -172,7 +172,9 @@ extension RunReport {
         var notes: [String] = []
         if self.history.program != nil, !self.clusterOutages.isEmpty {
             let load = self.history.operations.isEmpty ? "" : " and the built-in workload"
-            notes.append("These figures describe the cluster\(load), not your program.")
+            notes.append(
+                "Elections and outages are those of the cluster\(load), not of your program."
+            )
         }
         if let gap = self.judgement.course.program.longestGap {
             let length = SpanText.rounded(gap.length)

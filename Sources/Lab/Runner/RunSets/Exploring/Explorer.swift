@@ -77,6 +77,10 @@ package struct Explorer: Sendable {
         }
         try set.report.write(to: self.directory)
         try await self.reduceFindings(of: &set)
+        if Task.isCancelled {
+            let path = ShellWord.quoted(Screen.shortened(path: self.directory.path))
+            self.printer.say("to continue, repeat your command with --resume --out \(path)")
+        }
         return try set.report.write(to: self.directory)
     }
 
@@ -146,8 +150,9 @@ package struct Explorer: Sendable {
     }
 
     private func announce(after finishedRuns: Int) {
+        let first = self.seeds.lowerBound + UInt64(self.limits.shard.number - 1)
         self.printer.say(
-            "search \(self.directory.id) on \(self.space.storeName): first seed \(self.seeds.lowerBound), \(self.jobs.count) at a time"
+            "search \(self.directory.id) on \(self.space.storeName): first seed \(first), \(self.jobs.count) at a time"
         )
         if self.limits.jobs == nil, let reason = self.space.obstacleToJobs {
             self.printer.say("the runs take turns, because \(reason); --jobs overrides that")
@@ -211,7 +216,9 @@ package struct Explorer: Sendable {
         )
     }
 
-    private func command(until last: UInt64) -> String {
+    /// A time limit is replaced by the last seed that was reached.
+    private func command(until reached: UInt64) -> String {
+        let last = self.limits.time == nil ? self.seeds.upperBound : reached
         var words =
             ["tern", "explore"] + self.space.arguments + [
                 "--seeds", "\(self.seeds.lowerBound)..\(last)",

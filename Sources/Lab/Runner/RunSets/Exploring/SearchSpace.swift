@@ -6,7 +6,7 @@ import Reports
 import ClusterCommands
 package import ClusterModel
 import Clusters
-import Faults
+package import Faults
 import Verdicts
 package import Workloads
 import YAMLFiles
@@ -25,6 +25,7 @@ package struct SearchSpace: Sendable {
     package var settings: [ClientSetting] = []
     /// Whether the members of a service may return on damaged, empty and old disks.
     package var damagesDisks = false
+    package var excludedKinds: [FaultKind] = []
     /// The default time to shrink a finding, in nanoseconds.
     package private(set) var shrinkTime: Int64 = 120_000_000_000
     let cluster: String?
@@ -176,16 +177,20 @@ package struct SearchSpace: Sendable {
 
     /// Writes the first draw of a seed that `tern run` accepts, and returns the file's path.
     package func writeExperiment(seed: UInt64, to path: String) throws -> String {
-        var refusal: any Error = UnfitExperiment(description: "the cluster allows no fault")
+        var refusal: any Error = UnfitExperiment(
+            description: "the cluster and the options allow no fault"
+        )
         for attempt in 0..<Self.attemptsMax {
             var drawing = SwarmDrawing(seed: seed, attempt: attempt, self.stores)
             drawing.workloadKind = self.workload
+            drawing.excludedKinds = self.excludedKinds
             let drawn = drawing.cluster()
             let (file, cluster) = try self.resolve(self.cluster ?? drawn)
             var experiment = try self.draw(&drawing, cluster, file, self.damagesDisks)
             experiment.override(flags: self.flags, settings: self.settings)
             experiment.store = self.store ?? experiment.store
-            guard !experiment.steps.isEmpty else { continue }
+            let kinds = Set(experiment.steps.map(\.fault.kind))
+            guard !kinds.isEmpty, kinds.isDisjoint(with: self.excludedKinds) else { continue }
             do {
                 let file = try experiment.writeMovable(to: path)
                 try RunPlan.Options(argument: file).checkFiles()
@@ -232,6 +237,7 @@ package struct SearchSpace: Sendable {
         for target in self.upgradeTargets { words += ["--upgrade-to", target] }
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
         for setting in self.settings { words += ["--setting", "\(setting)"] }
+        for kind in self.excludedKinds { words += ["--exclude", kind.rawValue] }
         if self.damagesDisks { words.append("--damage-disks") }
         return words
     }

@@ -32,12 +32,15 @@ extension SwarmDrawing {
     ) -> Experiment {
         let subject = Self.subject(of: original, on: cluster)
         let possible = subject.capabilities.possibleKinds.filter { kind in
+            guard !self.excludedKinds.contains(kind) else { return false }
             guard cluster.hasEtcdAPI else { return damagesDisks || !kind.damagesDisk }
             // The others need a workload and flags that suit them.
             return [.process, .link, .cpu].contains(kind.sample?.mechanism)
         }
         var experiment = original
         experiment.seed = self.seed
+        experiment.steps = []
+        guard !possible.isEmpty else { return experiment }
         let kinds = self.serviceKinds(among: possible)
         if FaultKind.operations.contains(kinds[0]), self.random.chance(0.7),
             let steps = self.operationDuringFault(among: possible, subject)
@@ -99,7 +102,11 @@ extension SwarmDrawing {
             possible.filter(FaultKind.operations.contains),
             possible.filter(\.damagesDisk),
         ].filter { !$0.isEmpty }
-        let main = self.one(of: groups[Int(self.seed % UInt64(groups.count))])
+        // A further attempt tries the next group, since a lone member may allow nothing of this one.
+        let turn = self.seed + UInt64(self.attempt)
+        let main = self.one(
+            of: groups.isEmpty ? possible : groups[Int(turn % UInt64(groups.count))]
+        )
         // Each round starts one kind later, so that it pairs other kinds.
         let (round, place) = self.seed.quotientAndRemainder(dividingBy: UInt64(possible.count))
         let second = possible[Int((round + place) % UInt64(possible.count))]
@@ -121,6 +128,7 @@ extension SwarmDrawing {
         let kinds = ([.isolate, .isolate, .kill, .pause] + Self.partitions).filter(
             possible.contains
         )
+        guard !kinds.isEmpty else { return nil }
         // The reads before the operation may wait for the timeout of a member that does not answer.
         let length = subject.faultLength + 5_000 * Self.millisecond
         let nemesis = Self.nemesis(

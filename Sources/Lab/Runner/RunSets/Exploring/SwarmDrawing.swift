@@ -41,14 +41,18 @@ struct SwarmDrawing {
     let stores: Stores
     /// The workload of every run; nil if the seed chooses.
     var workloadKind: WorkloadOptions.Kind?
+    /// The kinds that the user has left out.
+    var excludedKinds: [FaultKind] = []
     private(set) var focus = SearchFocus.broad
     /// Whether the faults follow each other on a healthy cluster, instead of overlapping.
     private let isSequential: Bool
     let seed: UInt64
+    let attempt: Int
 
     /// Each attempt of a seed is independent of the others.
     init(seed: UInt64, attempt: Int, _ stores: Stores) {
         self.seed = seed
+        self.attempt = attempt
         self.stores = stores
         self.random = SeededRandom(seed: ~seed &- UInt64(attempt) << 54)
         self.isSequential = self.random.chance(0.35)

@@ -108,8 +108,10 @@ package struct RunShrinker: Sendable {
             "No smaller experiment had the violation \(self.violation) in \(Figures.quantity(result.runs, "run"))."
         if result.file != nil {
             result.schedule = smallest.steps.map(\.description)
+            let gain =
+                smallest.size == original.size ? "and shorter faults" : "down from \(original.size)"
             result.sentence =
-                "The violation \(self.violation) appears with \(smallest.size), down from \(original.size)."
+                "The violation \(self.violation) appears with \(smallest.size), \(gain)."
         }
         if !result.complete {
             result.sentence += " The search was interrupted or used up its --budget."

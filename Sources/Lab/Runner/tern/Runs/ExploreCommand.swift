@@ -108,6 +108,21 @@ struct ExploreCommand: AsyncParsableCommand {
     @Flag(help: "Also start the members of a system on damaged, empty and old disks.")
     var damageDisks = false
 
+    @Option(
+        name: .customLong("exclude"),
+        help: ArgumentHelp(
+            "Kind of fault to leave out, such as power-loss. Repeatable.",
+            valueName: "kind"
+        ),
+        transform: { text in
+            guard let kind = FaultKind(rawValue: text) else {
+                throw ValidationError("tern help faults lists the kinds")
+            }
+            return kind
+        }
+    )
+    var excludedKinds: [FaultKind] = []
+
     @OptionGroup var jobs: JobsOption
 
     @Option(
@@ -214,6 +229,7 @@ struct ExploreCommand: AsyncParsableCommand {
         let isEndless = self.seeds?.upperBound ?? .max == .max
         limits.time = self.time ?? (isEndless ? 600_000_000_000 : nil)
         var space = try self.space()
+        space.excludedKinds = self.excludedKinds
         space.flags = self.flags
         space.settings = self.settings
         space.damagesDisks = self.damageDisks
