@@ -80,7 +80,7 @@ import Testing
         ),
         (
             "kill @boss",
-            "\"@boss\" is not a role: choose one of @leader, @followers, @follower, @any, @majority, @all, @clients, @zone:NAME"
+            "\"@boss\" is not a role: choose one of @leader, @followers, @follower, @any, @majority, @all, @clients, @zone:NAME, @holder, @apps"
         ),
         ("cut n1 n1", "cut: n1 has no link to itself; write it as \"cut A B [--one-way]\""),
         (
