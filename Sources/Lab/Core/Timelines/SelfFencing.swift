@@ -67,7 +67,8 @@ package struct SelfFencing {
         let services = Dictionary(grouping: roster, by: \.kind).values.map { $0.map(\.member) }
             .filter { !isPanic || $0.contains(member) }
         let states = recent.flatMap { fault in
-            services.flatMap { Self.states(of: $0, under: recent, at: max(since, fault.start)) }
+            let start = max(since, fault.window(until: .max).lowerBound)
+            return services.flatMap { Self.states(of: $0, under: recent, at: start) }
         }
         if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .cutOff }
         let worstCases = states.map { Self.worstCase(of: $0, under: recent) }

@@ -90,7 +90,7 @@ import Verdicts
         }
     }
 
-    /// The second step takes from 12 s to 14 s to have its effect, and db1 exits in between.
+    /// The second step takes from 12 s to 24 s to have its effect, and db1 exits in between.
     @Test(arguments: [
         ("isolate db3", "upgrade db2", true), ("isolate db2", "upgrade db2", false),
         ("isolate db3", "move-leader db2", false), ("isolate db3", "power-loss db1", true),
@@ -106,9 +106,9 @@ import Verdicts
             fault: fault,
             resolved: fault.namedMembers,
             requestedStart: 12 * Self.second,
-            requestedEnd: 15 * Self.second,
-            effectiveStart: 14 * Self.second,
-            effectiveEnd: 15 * Self.second
+            requestedEnd: 25 * Self.second,
+            effectiveStart: 24 * Self.second,
+            effectiveEnd: 25 * Self.second
         )
         let history = try self.history(under: first, [])
         let explanation = SelfFencing(in: history, faults: history.faults + [step])
