@@ -1,6 +1,7 @@
 """Reads the toy's logs of one run."""
 import json
 import pathlib
+import re
 
 from .plan import Document
 from .spans import Span
@@ -24,11 +25,10 @@ class Request:
         self.is_ok = self.answer["outcome"] == "ok"
         self.is_acknowledged = self.is_ok and self.answer.get("matched", True)
         self.is_transaction = "steps" in request
-        self.key: str = steps[0]["key"]
-        # Beside a program, the keys have a prefix.
-        name = self.key.rpartition("/")[2]
-        self.is_canary = name.startswith("canary")
-        self.is_probe = name.startswith(("ready", "progress"))
+        # Beside a program, the keys have a prefix that reports leave out.
+        self.key: str = re.sub(r"^(tern[0-9a-f]+x|/.*/)", "", steps[0]["key"])
+        self.is_canary = self.key.startswith("canary")
+        self.is_probe = self.key.startswith(("ready", "progress"))
         self.writes: list[tuple[str, str]] = [(step["key"], step["value"]) for step in steps if "value" in step]
         self.reads: list[tuple[str, list[str]]] = []
         if self.is_ok and self.is_transaction:

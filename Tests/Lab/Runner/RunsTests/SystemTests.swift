@@ -53,6 +53,16 @@ import Testing
         #expect(result.status == status && text.contains(words), "\(text)\(result.errors)")
     }
 
+    @Test func `keys are letters and digits beside a program too`() async throws {
+        let print = "print(json.dumps({\"id\": request"
+        let result = try await self.run(
+            "duration: 3s\nprogram: {command: [sleep, '1000']}",
+            replacing: print,
+            with: "assert request.get('key', 'a').isalnum()\n          \(print)"
+        )
+        #expect(result.status == 0, "\(result.output)\(result.errors)")
+    }
+
     @Test func `a power loss names the files that it cannot follow`() async throws {
         let result = try await self.run(
             "workload: {kind: set}\nduration: 4s\nschedule: [{at: 1s, fault: power-loss db1, for: 500ms}]",

@@ -29,19 +29,11 @@ package struct ExperimentRun: Sendable {
             data: plan.cluster.data,
             kubernetes: plan.cluster.kubernetes
         )
-        let sharesStore =
-            otherKeys != nil || !plan.experiment.programs.isEmpty
-            || plan.cluster.lacks.contains(.emptyStart)
-        // A snapshot, or the database behind a profile, may still have the keys of an earlier run.
-        let ownPrefix = "/tern-workload/\(String(UInt32.random(in: 0 ... .max), radix: 16))/"
         var facts = RunSession.Facts(
             of: plan.cluster,
             seed: plan.seed,
             command: plan.command,
-            prefix: !sharesStore
-                ? nil
-                : !plan.cluster.storeKind.has(.userProgram) && otherKeys == nil
-                    ? "/tern-workload/" : ownPrefix
+            prefix: Self.keyPrefix(of: plan, hasOtherKeys: otherKeys != nil)
         )
         facts.settings += plan.settings + plan.assessmentFields + .present(["otherKeys": otherKeys])
         facts.ownsCluster = true
@@ -86,6 +78,20 @@ package struct ExperimentRun: Sendable {
             keeps: report.status != .holds && !cluster.hasPrivateData || self.plan.options.keepsData
         )
         return report
+    }
+
+    /// Nil if the workload has the store to itself.
+    private static func keyPrefix(of plan: RunPlan, hasOtherKeys: Bool) -> String? {
+        guard
+            hasOtherKeys || !plan.experiment.programs.isEmpty
+                || plan.cluster.lacks.contains(.emptyStart)
+        else { return nil }
+        let id = String(UInt32.random(in: 0 ... .max), radix: 16)
+        // The keys of a client program have only letters and digits.
+        guard plan.experiment.hasEtcdAPI else { return "tern\(id)x" }
+        // A snapshot, or the database behind a profile, may still have the keys of an earlier run.
+        let isFresh = !plan.cluster.storeKind.has(.userProgram) && !hasOtherKeys
+        return isFresh ? "/tern-workload/" : "/tern-workload/\(id)/"
     }
 
     /// The schedule's backups, by whether they are in the run's directory.
