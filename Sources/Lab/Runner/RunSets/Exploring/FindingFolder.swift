@@ -125,6 +125,11 @@ struct FindingFolder {
             try await child.run(among: jobs, seeking: symptom, within: limit)
         } finish: { child, sample in
             guard let sample else { return false }
+            // A replay that could not start says nothing about the symptom.
+            if let failure = sample.failure {
+                printer.say("\(symptom): a replay failed, and is not counted: \(failure)")
+                return true
+            }
             self.finding.replays += 1
             if sample.violations.contains(symptom) {
                 self.finding.reproduced += 1

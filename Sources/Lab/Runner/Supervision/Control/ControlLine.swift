@@ -58,15 +58,17 @@ struct ControlLines {
 
 /// A control socket's path, in a form short enough for a socket's address.
 ///
-/// A socket's address holds 107 bytes, and a state directory may lie deeper than that. The kernel
+/// SwiftNIO takes a socket's path of up to 103 bytes, and a state directory may lie deeper than that. The kernel
 /// resolves /proc/self/fd/N, so an open directory shortens every path in it.
 final class ControlPath: Sendable {
+    private static let bytesMax = 103
+
     /// What to bind or to connect to, valid while this value lives.
     let address: String
     private let directory: Int32
 
     init(_ path: String) throws {
-        guard path.utf8.count > UnixAddress.pathBytesMax else {
+        guard path.utf8.count > Self.bytesMax else {
             self.address = path
             self.directory = -1
             return
