@@ -22,11 +22,12 @@ def anomaly(run: Run, read: Request, values: list[str], writes: dict[str, Reques
     seen = [writes[value] for value in values if value in writes]
     if any(write.answer["outcome"] == "fail" and run.has_reached_lab(write) for write in seen):
         return "a refused write"
-    if len(set(values)) < len(values) and (read.is_transaction or not run.plan.allows_stale_reads):
+    present = set(values)
+    if len(present) < len(values) and (read.is_transaction or not run.plan.allows_stale_reads):
         return "a duplicate"
     if run.plan.allows_stale_reads:
         return None
-    missed = [write for value, write in writes.items() if value not in values and write.span.end < read.span.start]
+    missed = [write for value, write in writes.items() if value not in present and write.span.end < read.span.start]
     if run.plan.workload == "register" and values != [None]:
         missed = [write for write in missed if seen and write.span.start > seen[0].span.end]
         missed = [write for write in missed if precedes(run, seen[0], write)]
