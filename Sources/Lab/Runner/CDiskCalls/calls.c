@@ -8,9 +8,11 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/fs.h>
+#include <linux/magic.h>
 #include <linux/seccomp.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
@@ -18,7 +20,9 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <sys/uio.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -316,7 +320,38 @@ bool tern_disk_may_be_writing(int32_t thread) {
     if (!is_waiting) return true;
     for (size_t index = 0; index < COUNT(changes); index++)
         if (changes[index] == (unsigned)number) return true;
+    for (size_t index = 0; index < COUNT(flagged); index++)
+        if (flagged[index].number == (unsigned)number && flagged[index].flags & O_TRUNC) return true;
     return false;
+}
+
+bool tern_disk_stat(const char *path, bool follows_link, struct tern_disk_status *status) {
+    struct statx file;
+    int flags = follows_link ? 0 : AT_SYMLINK_NOFOLLOW;
+    if (statx(AT_FDCWD, path, flags, STATX_BASIC_STATS | STATX_BTIME, &file) != 0) return false;
+    *status = (struct tern_disk_status){
+        .device = makedev(file.stx_dev_major, file.stx_dev_minor),
+        .inode = file.stx_ino,
+        .size = file.stx_size,
+        .mode = file.stx_mode,
+        .modified = {file.stx_mtime.tv_sec, file.stx_mtime.tv_nsec},
+    };
+    if (file.stx_mask & STATX_BTIME)
+        status->created = (struct timespec){file.stx_btime.tv_sec, file.stx_btime.tv_nsec};
+    return true;
+}
+
+bool tern_disk_may_have_writers(const char *path) {
+    // A mapping belongs to the file below an overlay, so a lease does not show it.
+    struct statfs system;
+    if (statfs(path, &system) != 0 || system.f_type == OVERLAYFS_SUPER_MAGIC) return true;
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0) return true;
+    // The kernel grants a read lease only without writers. If one arrives, the default SIGIO would be fatal.
+    bool has_lease = fcntl(file, F_SETSIG, SIGURG) == 0 && fcntl(file, F_SETLEASE, F_RDLCK) == 0;
+    if (has_lease) fcntl(file, F_SETLEASE, F_UNLCK);
+    close(file);
+    return !has_lease;
 }
 
 bool tern_disk_is_direct(int32_t flags) { return flags & O_DIRECT; }

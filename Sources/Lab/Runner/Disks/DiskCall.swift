@@ -23,7 +23,8 @@ enum DiskCall {
     }
 
     case sync(Scope)
-    case write(File, Range<Int>, WriteMode)
+    /// A copy takes its bytes from another descriptor.
+    case write(File, Range<Int>, WriteMode, isCopy: Bool)
     /// The creation of a shared mapping.
     case map(File, isWritable: Bool)
     /// Writes or syncs through AIO, whose completion the lab does not see.
@@ -41,7 +42,7 @@ enum DiskCall {
     /// The file whose content or size it changes.
     var changedFile: File? {
         switch self {
-        case .write(let file, _, _), .allocate(let file, _), .truncate(let file, _): file
+        case .write(let file, _, _, _), .allocate(let file, _), .truncate(let file, _): file
         default: nil
         }
     }
@@ -60,7 +61,7 @@ enum DiskCall {
             fnmatch(pattern, String(path.split(separator: "/").last ?? ""), 0) == 0
         }
         switch self {
-        case .sync(.file(let file)), .write(let file, _, _), .allocate(let file, _),
+        case .sync(.file(let file)), .write(let file, _, _, _), .allocate(let file, _),
             .truncate(let file, _):
             guard let path = try? Files.destination(ofLink: file) else { return false }
             return matches(path)

@@ -116,12 +116,13 @@ struct DiskCallReader {
         var offset = call.offset >= 0 ? Int(call.offset) : position
         if flags & O_APPEND != 0 { offset = Files.size(file) ?? 0 }
         let range = offset..<offset + Int(min(call.length, self.writeMax))
-        if flags & O_DSYNC != 0 { return .write(file, range, .synced) }
-        if tern_disk_is_direct(flags) { return .write(file, range, .direct) }
-        guard call.action == .TERN_DISK_COPY else { return .write(file, range, .buffered) }
+        let isCopy = call.action == .TERN_DISK_COPY
+        if flags & O_DSYNC != 0 { return .write(file, range, .synced, isCopy: isCopy) }
+        if tern_disk_is_direct(flags) { return .write(file, range, .direct, isCopy: isCopy) }
+        guard isCopy else { return .write(file, range, .buffered, isCopy: false) }
         // A copy often asks for gigabytes. The former size is enough to revert the part that it appends.
         let size = Files.size(file) ?? 0
-        return .write(file, range.clamped(to: 0..<size), .buffered)
+        return .write(file, range.clamped(to: 0..<size), .buffered, isCopy: true)
     }
 
     private func path(_ argument: tern_disk_path, of call: tern_disk_call) -> String? {

@@ -1,9 +1,12 @@
+import CDiskCalls
 import Glibc
 
 /// The identity of a regular file or a directory, which no rename, link or mount changes.
 struct FileID: Hashable {
     var device: dev_t
     var inode: ino_t
+    /// A new file often gets the inode number of a deleted one.
+    var created: Duration
 }
 
 extension FileID {
@@ -30,14 +33,18 @@ package struct FileStatus: Equatable, Sendable {
     }
 
     init?(of path: String, followsLink: Bool = true) {
-        var status = stat()
-        let result = followsLink ? stat(path, &status) : lstat(path, &status)
-        let kind = status.st_mode & S_IFMT
-        guard result == 0, kind == S_IFREG || kind == S_IFDIR else { return nil }
-        self.id = FileID(device: status.st_dev, inode: status.st_ino)
+        var status = tern_disk_status()
+        guard tern_disk_stat(path, followsLink, &status) else { return nil }
+        let kind = status.mode & S_IFMT
+        guard kind == S_IFREG || kind == S_IFDIR else { return nil }
+        self.id = FileID(
+            device: dev_t(status.device),
+            inode: ino_t(status.inode),
+            created: Duration(status.created)
+        )
         self.isDirectory = kind == S_IFDIR
-        self.size = status.st_size
-        self.modified = Duration(status.st_mtim)
+        self.size = Int(status.size)
+        self.modified = Duration(status.modified)
     }
 
     /// Whether it is the same file as an earlier one, and no shorter.

@@ -126,6 +126,7 @@ package final class MemberDisk: Sendable {
         DetachedThread.start { [weak listener] in
             while listener != nil {
                 usleep(Self.reviewMicroseconds)
+                ModificationCounter.shared.readEvents()
                 self.state.withLock { $0.changes.reviewCalls() }
             }
         }
@@ -281,14 +282,14 @@ package final class MemberDisk: Sendable {
         id: UInt64,
         _ listener: Listener
     ) {
-        let status = FileStatus(of: file)
+        let version = FileStatus(of: file).map(FileVersion.current)
         guard let own = OpenFile(file, flags: O_RDONLY) else {
-            return self.continueSync(id, listener) { $0.endSync(of: status, through: interval) }
+            return self.continueSync(id, listener) { $0.endSync(of: version, through: interval) }
         }
         let error = withExtendedLifetime(own) { fdatasync(own.descriptor) == 0 ? 0 : errno }
         self.state.withLock { state in
             guard state.completesSyncs(of: listener) else { return }
-            if error == 0 { state.changes.endSync(of: status, through: interval) }
+            if error == 0 { state.changes.endSync(of: version, through: interval) }
             tern_disk_answer(listener.descriptor, id, error)
         }
     }

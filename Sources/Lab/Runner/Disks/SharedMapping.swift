@@ -26,6 +26,10 @@ struct SharedMapping {
         }
     }
 
+    static func writable(of processes: some Sequence<pid_t>) -> [Self] {
+        processes.flatMap { Self.all(of: $0) ?? [] }.filter(\.isWritable)
+    }
+
     private init?(line: Substring, of process: pid_t, within addresses: Range<Int>) {
         let words = line.split(separator: " ", maxSplits: 5)
         guard words.count == 6, words[1].hasSuffix("s") else { return nil }

@@ -41,10 +41,20 @@ struct UnsyncedChanges {
 
     func contains(_ id: FileID) -> Bool { self.files[id] != nil }
 
-    /// The paths of the files whose unsynced data a power loss keeps.
+    /// The paths of the files in which `lose` may have kept unsynced data.
     var untestedPaths: [String] {
         let files = DirectoryListing(of: self.directories).files
-        return files.filter { self.untested.contains($0.value.id) }.keys.sorted()
+        // The writes through a mapping are seen only by their time, which the member's own can hide.
+        let isOpenElsewhere = files.keys.contains { tern_disk_may_have_writers($0) }
+        let processes = isOpenElsewhere ? ProcessTable.all().map(\.pid) : []
+        // Unrelated files are not examined, because their mounts may hang.
+        let inodes = Set(files.values.map(\.id.inode))
+        let mappings = SharedMapping.writable(of: processes).filter { inodes.contains($0.inode) }
+        let mapped = Set(mappings.compactMap { FileID(of: $0.handle) })
+        let untested = files.filter { _, file in
+            self.untested.contains(file.id) || mapped.contains(file.id)
+        }
+        return untested.keys.sorted()
     }
 
     /// Goes on with the changes of the last process, unless another program has worked on the files since.
@@ -67,7 +77,7 @@ struct UnsyncedChanges {
     mutating func endProcess() {
         for thread in Array(self.durableWrites.keys) { self.completeWrite(of: thread) }
         let listing = DirectoryListing(of: self.directories)
-        for file in listing.files.values { self.keepIfChangedUnseen(file) }
+        for file in listing.files.values { self.noteUnseenChanges(.current(file)) }
         let reachable = Set(listing.files.values.map(\.id) + self.entries.removedFiles)
         // Any program may sync a file that has left the directories.
         self.files = self.files.filter { reachable.contains($0.key) }
@@ -78,9 +88,25 @@ struct UnsyncedChanges {
         self.listingAtExit = listing
     }
 
-    private mutating func keepIfChangedUnseen(_ file: FileStatus) {
-        guard !self.seen.explains(file), !self.untested.mapped.contains(file.id) else { return }
-        self.keepUntested(file.id)
+    private mutating func noteUnseenChanges(_ version: FileVersion) {
+        let id = version.status.id
+        guard !self.untested.mapped.contains(id) else { return }
+        switch self.seen.compare(version) {
+        case .explained: return
+        case .unexplained: self.keepUntested(id)
+        case .uncertain: self.untested.untilSync[id] = self.interval
+        }
+        self.seen.accept(version)
+    }
+
+    private mutating func begin(_ call: DiskCall, by thread: pid_t) {
+        guard let handle = call.changedFile, let id = FileID(of: handle) else { return }
+        let isWatched = ModificationCounter.shared.watch(id, at: handle, in: thread)
+        // The handle is gone if the caller has died.
+        guard let version = FileStatus(of: handle).map(FileVersion.current) else { return }
+        self.noteUnseenChanges(version)
+        self.seen.begin(call, on: version, by: thread)
+        if !isWatched { self.untested.untilSync[id] = self.interval }
     }
 
     private mutating func keepUntested(_ id: FileID) {
@@ -101,19 +127,11 @@ struct UnsyncedChanges {
     /// Notes a call before the kernel performs it.
     mutating func note(_ call: DiskCall, by thread: pid_t) {
         guard !self.untested.includesAll else { return }
-        if let handle = call.changedFile, let file = FileStatus(of: handle) {
-            self.keepIfChangedUnseen(file)
-            // The range of a copy ends with the old content, whatever the copy adds.
-            let end: Int? =
-                if case .write(_, let range, _) = call, range.upperBound > file.size {
-                    range.upperBound
-                } else { nil }
-            self.seen.beginCall(on: file, upTo: end, by: thread)
-        }
+        self.begin(call, by: thread)
         switch call {
         case .sync: break
-        case .write(let file, let range, .buffered): self.save(range, of: file)
-        case .write(let file, let range, let mode):
+        case .write(let file, let range, .buffered, _): self.save(range, of: file)
+        case .write(let file, let range, let mode, _):
             self.entries.commitAll()
             guard let id = FileID(of: file) else { return }
             // Concurrent appends can move this one further back.
@@ -208,11 +226,12 @@ struct UnsyncedChanges {
         return self.interval
     }
 
-    mutating func endSync(of file: FileStatus?, through interval: Int) {
+    /// `version` is the file as it was when the sync started.
+    mutating func endSync(of version: FileVersion?, through interval: Int) {
         self.entries.commit(through: interval)
-        guard let file else { return }
-        let id = file.id
-        self.seen.accept(file)
+        guard let version else { return }
+        let id = version.status.id
+        self.seen.accept(version)
         self.files[id]?.commit(through: interval)
         if self.files[id]?.isEmpty == true { self.files[id] = nil }
         if let written = self.untested.untilSync[id], written <= interval {
@@ -225,7 +244,7 @@ struct UnsyncedChanges {
         let devices = self.directories.compactMap { FileStatus(of: $0)?.id.device }
         guard devices.contains(file.id.device) else { return }
         self.entries.commitAll()
-        self.seen.accept(file)
+        self.seen.accept(.current(file))
         self.files[file.id] = nil
         self.untested.untilSync[file.id] = nil
     }
@@ -246,6 +265,8 @@ struct UnsyncedChanges {
         for (_, file) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {
             loss.bytes += try file.lose(isTorn: loss.isTorn, by: &random)
         }
+        // The lab's own descriptors would count as writers in `untestedPaths`.
+        self.files = [:]
         let count = self.entries.count
         loss.entries = try self.entries.lose(last: loss.isTorn ? random.below(count + 1) : count)
         return loss

@@ -26,8 +26,8 @@ struct UntestedFiles {
     ///
     /// The processes must still exist.
     mutating func reviewMappings() {
-        let mappings = self.readers.flatMap { SharedMapping.all(of: $0) ?? [] }
-        self.mapped.formUnion(mappings.filter(\.isWritable).compactMap { FileID(of: $0.handle) })
+        let mappings = SharedMapping.writable(of: self.readers)
+        self.mapped.formUnion(mappings.compactMap { FileID(of: $0.handle) })
     }
 
     func contains(_ id: FileID) -> Bool {

@@ -38,18 +38,22 @@ import Testing
         try #require(await child.wait() == .exited(0))
     }
 
-    private func expectAfterPowerLoss(_ expected: [String: String], untested: [String] = []) throws
-    {
+    private func untestedAfterPowerLoss() throws -> [String] {
         self.disk.cutPower(seed: 0)
         self.disk.processEnded()
         #expect(try self.disk.takePowerLoss()?.isTorn == false)
+        let names = self.disk.untestedFiles.flatMap { $0.split(separator: "/").suffix(1) }
+        return names.map(String.init)
+    }
+
+    private func expectAfterPowerLoss(_ expected: [String: String], untested: [String] = []) throws
+    {
+        #expect(try self.untestedAfterPowerLoss() == untested)
         var files: [String: String] = [:]
         for name in try Files.list(self.data) {
             files[name] = try Files.readText("\(self.data)/\(name)")
         }
         #expect(files == expected)
-        let names = self.disk.untestedFiles.flatMap { $0.split(separator: "/").suffix(1) }
-        #expect(names.map(String.init) == untested)
     }
 
     @Test(arguments: [
@@ -75,6 +79,17 @@ import Testing
         self.disk.processEnded()
         try await self.runMember(second)
         try self.expectAfterPowerLoss(["log": "b"], untested: untested)
+    }
+
+    @Test(arguments: ["mmap.mmap(old, 1).close()", "submit(old, opcode=3)"])
+    func `a new file does not inherit the state of a deleted one`(_ use: String) async throws {
+        let script = """
+            old = make('old', b'o'); os.fsync(old); \(use)
+            os.close(old); os.unlink('old'); sync_directory(); time.sleep(0.05)
+
+            """
+        try await self.runMember(script + Self.unsynced)
+        try self.expectAfterPowerLoss(["log": ""])
     }
 
     @Test func `work on the files of a stopped member is never reverted`() async throws {
@@ -110,24 +125,88 @@ import Testing
         )
     }
 
-    @Test func `another program's overwrite of an idle member's last write is named`() async throws
-    {
-        let member = Task {
-            try await self.runMember(
-                Self.unsynced + """
-                    os.write(log, b'b')
-                    while not os.path.exists('done'): time.sleep(0.05)
-                    """
-            )
-        }
-        try await self.runOther(
+    /// Runs a member that performs `script` on a synced `log`, and then `wait` until the file begins with x.
+    private func runMember(_ script: String, waitingWith wait: String) async throws {
+        try await self.runMember(
             """
-            while not os.path.exists('log') or os.stat('log').st_size < 2: time.sleep(0.01)
-            time.sleep(2); make('log', b'x'); make('done')
+            log = make('log', b'a'); os.fsync(log)
+            \(script)
+            deadline = time.monotonic() + 30
+            while os.pread(log, 1, 0) != b'x' and time.monotonic() < deadline: \(wait)
             """
         )
+    }
+
+    private static let awaitSecondByte = """
+        signal.alarm(60)
+        while not os.path.exists('log') or os.stat('log').st_size < 2: time.sleep(0.001)
+
+        """
+
+    /// A member that computes makes no call from which the lab could learn that its write has returned.
+    @Test(arguments: [
+        ("os.write(log, b'b')", "pass", "make('log', b'x')"),
+        ("os.write(log, b'b')", "time.sleep(0.05)", "make('log', b'x')"),
+        ("libc.write(log, None, 1); os.write(log, b'b')", "pass", "make('log', b'x')"),
+        (
+            "os.write(log, b'b')", "time.sleep(0.05)",
+            "time.sleep(2); mmap.mmap(make('log'), 1)[:] = b'x'"
+        ),
+    ])
+    func `another program's overwrite after the member's write is kept and named`(
+        _ script: String,
+        _ wait: String,
+        _ overwrite: String
+    ) async throws {
+        let member = Task { try await self.runMember(script, waitingWith: wait) }
+        try await self.runOther(Self.awaitSecondByte + overwrite)
         try await member.value
-        try self.expectAfterPowerLoss(["log": "xb", "done": ""], untested: ["log"])
+        try self.expectAfterPowerLoss(["log": "xb"], untested: ["log"])
+    }
+
+    @Test func `the member's sync covers another program's overwrite`() async throws {
+        let script = """
+            os.write(log, b'b'); signal.alarm(60)
+            while not os.path.exists('done'): pass
+            os.fsync(log); os.write(log, b'c')
+            """
+        let member = Task { try await self.runMember(Self.unsynced + script) }
+        try await self.runOther(Self.awaitSecondByte + "make('log', b'x'); make('done')")
+        try await member.value
+        try self.expectAfterPowerLoss(["log": "xb", "done": ""])
+    }
+
+    @Test func `another program's overwrite after the member's copy is named`() async throws {
+        let copy = "os.sendfile(log, make('../source', b'b'), 0, 1)"
+        let member = Task { try await self.runMember(copy, waitingWith: "pass") }
+        try await self.runOther(Self.awaitSecondByte + "make('log', b'x')")
+        try await member.value
+        #expect(try self.untestedAfterPowerLoss() == ["log"])
+    }
+
+    @Test func `a file that another program has mapped is named`() async throws {
+        let script = """
+            log = make('log'); view = shared(log, mmap.PROT_WRITE); os.close(log)
+            ctypes.memmove(view, b'x', 1); time.sleep(60)
+            """
+        let other = try await ChildProcess.start(self.plan(Self.awaitSecondByte + script))
+        defer { other.signal(SIGKILL) }
+        try await self.runMember("os.pwrite(log, b'b', 4096)", waitingWith: "pass")
+        #expect(try self.untestedAfterPowerLoss() == ["log"])
+    }
+
+    @Test func `the member's concurrent writes are not taken for those of another program`()
+        async throws
+    {
+        let script = """
+            def append():
+                for _ in range(200): os.close(make('log', b'b', os.O_APPEND))
+            threads = [threading.Thread(target=append) for _ in range(4)]
+            for thread in threads: thread.start()
+            for thread in threads: thread.join()
+            """
+        try await self.runMember(Self.unsynced + script)
+        try self.expectAfterPowerLoss(["log": ""])
     }
 
     @Test func `another program's append between two writes of the member is named`() async throws {

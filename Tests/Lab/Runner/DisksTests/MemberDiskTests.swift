@@ -216,7 +216,10 @@ import Testing
             """
         let result = try await self.files(after: Self.unsynced + script, seed: 1)
         #expect(result.files == ["log": log, "other": other])
-        #expect(result.untested.isEmpty)
+        // Older kernels report a copy as several changes, so the lab cannot rule out another writer.
+        let isCopy = call.contains("sendfile") || call.contains("copy_file_range")
+        let mayBeNamed: Set = isCopy && !TestMachine.hasKernel(atLeast: 6, 12) ? ["log"] : []
+        #expect(mayBeNamed.isSuperset(of: result.untested))
         withExtendedLifetime(outside) {}
     }
 

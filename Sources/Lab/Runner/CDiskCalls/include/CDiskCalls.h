@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <time.h>
 
 enum __attribute__((enum_extensibility(closed))) tern_disk_action {
     TERN_DISK_SYNC,
@@ -50,6 +51,17 @@ struct tern_disk_call {
     struct tern_disk_path destination;
 };
 
+/// A part of the result of statx(2), which Swift does not import.
+struct tern_disk_status {
+    uint64_t device, inode, size;
+    uint32_t mode;
+    /// 0 if the file system does not record it.
+    struct timespec created;
+    struct timespec modified;
+};
+
+bool tern_disk_stat(const char *path, bool follows_link, struct tern_disk_status *status);
+
 /// 0 if this kernel and architecture can intercept calls, and otherwise an errno.
 int tern_disk_check(void);
 
@@ -69,6 +81,9 @@ bool tern_disk_aio_descriptor(struct tern_disk_call call, int64_t index, int32_t
 
 /// False if a thread has ended, or waits in a call that changes no file.
 bool tern_disk_may_be_writing(int32_t thread);
+
+/// False if no process has a file open or mapped for writing.
+bool tern_disk_may_have_writers(const char *path);
 
 /// Whether open flags include O_DIRECT, which Swift does not import.
 bool tern_disk_is_direct(int32_t flags);
