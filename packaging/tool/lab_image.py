@@ -3,6 +3,7 @@ import inspect
 import os
 import pathlib
 import re
+import shutil
 
 import oci
 from files import PACKAGING, Directory, File, PackagingError, Release, copy, gzipped, output, tar
@@ -55,6 +56,8 @@ def debian_layer(release: Release, scratch: pathlib.Path, kept: pathlib.Path | N
 
 def bootstrap(release: Release, scratch: pathlib.Path) -> bytes:
     """Without root, mmdebstrap works in a user namespace. It starts no service."""
+    if not shutil.which("mmdebstrap"):
+        raise PackagingError("the lab image needs mmdebstrap; scripts/prepare package installs it")
     mirror = (os.environ.get("TERN_DEBIAN_MIRROR") or PUBLIC_MIRROR).rstrip("/")
     environment = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}
     # apt reaches the mirror as it does on this machine. A proxy's password must not be in a command line.
