@@ -9,6 +9,8 @@ PROCESS_TARGETS = ["ternTests", "RunsTests", "EtcdServerTests", "ConformanceTest
                    "SupervisionTests", "LaunchersTests", "PlatformTests", "LabPlatformTests", "ReportsTests"]
 # The targets with whole runs of the lab, in which a suite takes up to minutes.
 LAB_TARGETS = {"ternTests", "RunsTests"}
+# Their quick tests always start the debug programs, because only those check for overlapping access to memory.
+DEBUG_SUITES = {"RunsTests.RunRealTests", "RunsTests.RunProgramTests", "RunsTests.SystemTests", "ternTests.BoardTests"}
 # Larger batches start fewer processes and shared clusters; smaller ones are spread more evenly.
 BATCH_TESTS_MAX = 25
 LAB_BATCH_TESTS_MAX = 4
