@@ -1,5 +1,6 @@
 import Experiments
 import Faults
+import Glibc
 import Platform
 import RunSets
 import TestSupport
@@ -61,6 +62,23 @@ import Testing
             try Files.readText(shell.path("run/logs/\($0).log")).contains("cut off")
         }
         #expect(cutOff == expected)
+    }
+
+    @Test func `a frozen lab is noticed without requests`() async throws {
+        let shell = try self.shell("schedule: [{at: 0s, fault: pause db2, for: 2s}]")
+        let child = try await shell.start("run", "try.yaml", "--out", "run", "--duration", "8s")
+        let hasLoadBegun = try await eventually {
+            let history = try? Files.readText(shell.path("run/history.jsonl"))
+            return history?.contains(#""name":"load""#) == true
+        }
+        #expect(hasLoadBegun)
+        kill(child.pid, SIGSTOP)
+        try await Task.sleep(for: .seconds(1))
+        kill(child.pid, SIGCONT)
+        #expect(await child.wait() == .exited(2))
+        #expect(
+            try Files.readText(shell.path("run/verdict.json")).contains("The test harness delayed")
+        )
     }
 
     @Test func `a program that never acts leaves exclusivity undecided`() async throws {

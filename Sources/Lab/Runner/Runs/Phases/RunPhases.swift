@@ -44,6 +44,8 @@ struct RunPhases: Sendable {
             try await self.startBackups()
             let sampling = Task { await self.supervision.map(ResourceSampler.init)?.run() }
             defer { sampling.cancel() }
+            let timing = Task { await self.measureDelaysWithoutWorkload() }
+            defer { timing.cancel() }
             let keys = self.supervision.flatMap(ProgramKeys.init)
             let changes = Task { await keys?.run() }
             defer { changes.cancel() }
@@ -76,6 +78,18 @@ struct RunPhases: Sendable {
             await load.shutdown()
             // The keys can be deleted only with a quorum.
             await self.target.cleanUp(session) { if !succeeded { await self.healer?.healAll() } }
+        }
+    }
+
+    /// Late requests show when this process is late. Without them, a timer has to.
+    private func measureDelaysWithoutWorkload() async {
+        guard !self.session.experiment.hasWorkload else { return }
+        let recorder = self.session.recorder
+        let interval: Int64 = 50_000_000
+        while !Task.isCancelled {
+            let due = recorder.clock.now + interval
+            try? await Task.sleep(for: .nanoseconds(interval))
+            recorder.noteDelay(of: "the schedule", due: due)
         }
     }
 
