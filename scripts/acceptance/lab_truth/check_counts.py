@@ -24,7 +24,7 @@ def check_failed_share(run: Run) -> Iterator[Disagreement]:
 
 def check_failures_of_steps(run: Run) -> Iterator[Disagreement]:
     """A step lasts until the service is back, or until another step may be to blame."""
-    outages = figures.outages(run, of_writes=True)
+    outages = figures.measurable_outages(run, of_writes=True)
     for step in run.steps:
         if not step.report["tookEffect"] or not step.report["failedRequests"]:
             continue

@@ -29,9 +29,7 @@ def compare_periods(run: Run, name: str, reported: list[Document], certain: list
 
 def check_outages(run: Run) -> Iterator[Disagreement]:
     for name, of_writes in (("write", True), ("read", False)):
-        # A gap of up to twice the latency is no outage. A stated resolution excuses nothing beyond that.
-        resolution = min((run.verdict["resolution"][f"{name}Outages"] or 0) / 1e9, 0.1 + 2 * run.timeout)
-        outages = [outage for outage in figures.outages(run, of_writes) if outage.length > resolution]
+        outages = figures.measurable_outages(run, of_writes)
         yield from compare_periods(run, f"{name}-outage", run.verdict[f"{name}Outages"] or [],
                                    outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE)
 

@@ -42,6 +42,13 @@ def outages(run: Run, of_writes: bool) -> list[Span]:
     return found
 
 
+def measurable_outages(run: Run, of_writes: bool) -> list[Span]:
+    """A gap of up to twice the latency is no outage. A stated resolution excuses nothing beyond that."""
+    stated = run.verdict["resolution"]["writeOutages" if of_writes else "readOutages"] or 0
+    resolution = min(stated / 1e9, 0.1 + 2 * run.timeout)
+    return [outage for outage in outages(run, of_writes) if outage.length > resolution]
+
+
 def possible_vacancies(run: Run) -> list[Span]:
     """The periods outside of which a leader ran and reached half of the members."""
     led = [Span(first["time"], second["time"]) for first, second in itertools.pairwise(run.truth.events("lead"))
