@@ -93,6 +93,20 @@ import Verdicts
         #expect(tracker.leader == nil)
     }
 
+    @Test(arguments: [(true, RunStatus.violated), (false, .inconclusive)])
+    func `failures at followers do not show that the leader was unable to write`(
+        isLeaderAsked: Bool,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { time, member in
+            guard member == 1 else { return .error("not leader") }
+            if (2_000..<4_000).contains(time), !isLeaderAsked { return .unsent }
+            return (2_000..<4_300).contains(time) ? .error("busy") : .write(term: 0)
+        }
+        run.history.header = [.init("system", "toy")]
+        #expect(try self.results(run, .writeOutage, 1_000) == [status])
+    }
+
     @Test func `the last burst of a steady latency is no outage`() {
         var run = TimedRun { time, _ in
             guard time < 10_020 else { return .write(term: 0) }

@@ -7,7 +7,7 @@ package struct Outage: Interruption, Sendable, Hashable {
     /// Whether it ended before the requests did.
     package var isClosed = true
     package var counted: [Range<Int64>] = []
-    /// The longest known, counted time without an open request, in which the store may have served.
+    /// The longest known, counted time in which the store may have served, but had no request.
     var untried: Int64 = 0
     /// The parts in which the lab was starting a member's clients, or some keys were served.
     package var unknown: [Range<Int64>] = []

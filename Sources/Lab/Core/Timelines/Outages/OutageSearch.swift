@@ -34,6 +34,7 @@ struct OutageSearch {
     private let acknowledged: [Attempt]
     /// The times in which any attempt was open.
     private let tried: [Range<Int64>]
+    private let triedByMember: [Int16: [Range<Int64>]]
     /// The times in which one may have been open.
     private let possiblyTried: [Range<Int64>]
     /// The times in which the lab kept all attempts from a member.
@@ -81,6 +82,7 @@ struct OutageSearch {
         self.timeout = requests.timeout
         self.acknowledged = self.attempts.filter(\.isAcknowledged)
         self.tried = self.attempts.map(\.time).merged
+        self.triedByMember = byMember.mapValues { $0.map(\.time).merged }
         self.possiblyTried = self.attempts.map { $0.time.lowerBound..<$0.endMax }.merged
         let lastWaits = Dictionary(
             requests.sent.map { ($0.member, requests.wait(of: $0).upperBound) },
@@ -144,7 +146,9 @@ struct OutageSearch {
             if failovers.contains(index) || isImpaired || isUnusual,
                 let start = self.tried.parts(of: gap).first?.lowerBound
             {
-                outages.append(self.outage(start..<gap.upperBound, isClosed: index < answers.count))
+                outages.append(
+                    self.outage(start..<gap.upperBound, endedBy: answers[index...].first?.member)
+                )
                 unlisted = gap.lowerBound..<start
             }
             if unlisted.count > resolution {
@@ -167,12 +171,24 @@ struct OutageSearch {
         return times.flatMap(self.possiblyTried.parts).length > waitMin
     }
 
-    private func outage(_ time: Range<Int64>, isClosed: Bool) -> Outage {
+    /// The parts of an outage in which the store may have served, because the lab did not ask it.
+    ///
+    /// Failures at other members, such as a dead one, say nothing about the member that ended it.
+    private func untried(in time: Range<Int64>, endedBy member: Int16?) -> [Range<Int64>] {
+        let idle = self.tried.gaps(in: time)
+        guard let member, let own = self.triedByMember[member], let first = own.first else {
+            return idle
+        }
+        // It may have joined during the outage.
+        return idle + own.gaps(in: time.clamped(to: first.lowerBound..<Int64.max))
+    }
+
+    private func outage(_ time: Range<Int64>, endedBy member: Int16?) -> Outage {
         let unknown = self.unknown.parts(of: time)
-        let untried = self.tried.gaps(in: time).flatMap(unknown.gaps)
+        let untried = self.untried(in: time, endedBy: member).flatMap(unknown.gaps)
         return Outage(
             time: time,
-            isClosed: isClosed,
+            isClosed: member != nil,
             counted: self.quorum(time),
             untried: untried.map { self.quorum($0).length }.max() ?? 0,
             unknown: unknown,
