@@ -81,7 +81,7 @@ struct RunPhases: Sendable {
         }
     }
 
-    /// Late requests show when this process is late. Without them, a timer has to.
+    /// Uses a timer, because there are no late requests to show that this process is late.
     private func measureDelaysWithoutWorkload() async {
         guard !self.session.experiment.hasWorkload else { return }
         let recorder = self.session.recorder
