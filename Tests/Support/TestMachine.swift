@@ -13,13 +13,11 @@ package enum TestMachine {
     }
 
     /// Disk faults need Linux 5.19.
-    package static let hasRecentKernel = Self.hasKernel(atLeast: 5, 19)
-
-    package static func hasKernel(atLeast version: Int...) -> Bool {
+    package static let hasRecentKernel = {
         guard let release = try? Files.readText("/proc/sys/kernel/osrelease") else { return true }
         let numbers = release.split { !$0.isNumber }.compactMap { Int($0) }
-        return !numbers.lexicographicallyPrecedes(version)
-    }
+        return !numbers.lexicographicallyPrecedes([5, 19])
+    }()
 
     package static let hasIPv6 =
         (try? Files.readText("/proc/net/if_inet6"))?.contains(" lo") ?? false

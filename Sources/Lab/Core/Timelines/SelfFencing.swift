@@ -61,7 +61,7 @@ package struct SelfFencing {
         // A power loss cuts the links of a member before it kills the process.
         let isLosingPower = recent.contains {
             $0.fault.has(.cutsPower) && $0.resolved.contains(member)
-                && time <= $0.effectiveStart ?? .min
+                && startedAt ?? .min < $0.effectiveStart ?? .min
         }
         if isLosingPower { return .cutOff }
         let services = Dictionary(grouping: roster, by: \.kind).values.map { $0.map(\.member) }

@@ -8,17 +8,16 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/fs.h>
-#include <linux/magic.h>
 #include <linux/seccomp.h>
 #include <poll.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -53,9 +52,9 @@ static const unsigned syncs[] = {SYS_fsync, SYS_fdatasync, SYS_syncfs, SYS_sync}
 static const unsigned changes[] = {
     SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_pwritev2, SYS_fallocate, SYS_ftruncate,
     SYS_sendfile, SYS_splice, SYS_copy_file_range, SYS_io_submit, SYS_io_uring_setup,
-    SYS_mkdirat, SYS_renameat, SYS_renameat2, SYS_unlinkat,
+    SYS_truncate, SYS_mkdirat, SYS_renameat, SYS_renameat2, SYS_unlinkat,
 #ifdef SYS_mkdir
-    SYS_mkdir, SYS_rename, SYS_unlink, SYS_rmdir,
+    SYS_creat, SYS_mkdir, SYS_rename, SYS_unlink, SYS_rmdir,
 #endif
 };
 
@@ -193,6 +192,7 @@ static void decode(const struct seccomp_notif *notification, struct tern_disk_ca
         .thread = (int32_t)notification->pid,
         .descriptor = (int32_t)args[0],
         .offset = -1,
+        .source_offset = -1,
         .path = {(int32_t)args[0], args[1]},
     };
     switch (number) {
@@ -217,17 +217,22 @@ static void decode(const struct seccomp_notif *notification, struct tern_disk_ca
     case SYS_sendfile:
         call->action = TERN_DISK_COPY;
         call->length = (int64_t)args[3];
+        call->source = (int32_t)args[1];
+        if (args[2] != 0) read_memory(call->thread, args[2], &call->source_offset, sizeof call->source_offset);
         break;
     case SYS_splice:
     case SYS_copy_file_range:
         call->action = TERN_DISK_COPY;
         call->descriptor = (int32_t)args[2];
         call->length = args[4] > INT64_MAX ? INT64_MAX : (int64_t)args[4];
+        call->source = (int32_t)args[0];
+        if (args[1] != 0) read_memory(call->thread, args[1], &call->source_offset, sizeof call->source_offset);
         if (args[3] != 0) read_memory(call->thread, args[3], &call->offset, sizeof call->offset);
         break;
     case SYS_write:
     case SYS_pwrite64:
         call->action = TERN_DISK_WRITE;
+        call->address = args[1];
         call->length = (int64_t)args[2];
         if (number == SYS_pwrite64) call->offset = (int64_t)args[3];
         break;
@@ -235,6 +240,8 @@ static void decode(const struct seccomp_notif *notification, struct tern_disk_ca
     case SYS_pwritev:
     case SYS_pwritev2:
         call->action = TERN_DISK_WRITE;
+        call->address = args[1];
+        call->buffer_count = (int32_t)args[2];
         call->length = vector_length(call->thread, args[1], args[2]);
         if (number != SYS_writev) call->offset = (int64_t)args[3];
         if (number != SYS_pwritev2) break;
@@ -244,10 +251,17 @@ static void decode(const struct seccomp_notif *notification, struct tern_disk_ca
         break;
     case SYS_fallocate:
         call->action = TERN_DISK_ALLOCATE;
-        if (!(args[1] & FALLOC_FL_KEEP_SIZE)) call->length = (int64_t)(args[2] + args[3]);
+        call->flags = (int32_t)args[1];
+        call->offset = (int64_t)args[2];
+        call->length = (int64_t)args[3];
         break;
     case SYS_ftruncate:
         call->action = TERN_DISK_TRUNCATE;
+        call->length = (int64_t)args[1];
+        break;
+    case SYS_truncate:
+        call->action = TERN_DISK_TRUNCATE_PATH;
+        call->path = (struct tern_disk_path){AT_FDCWD, args[0]};
         call->length = (int64_t)args[1];
         break;
     case SYS_openat:
@@ -263,6 +277,11 @@ static void decode(const struct seccomp_notif *notification, struct tern_disk_ca
         if (number == SYS_renameat2) call->flags = (int32_t)args[4];
         break;
 #ifdef SYS_open
+    case SYS_creat:
+        call->action = TERN_DISK_OPEN;
+        call->path = (struct tern_disk_path){AT_FDCWD, args[0]};
+        call->flags = O_CREAT | O_TRUNC;
+        break;
     case SYS_open:
     case SYS_mkdir:
     case SYS_rename:
@@ -341,17 +360,9 @@ bool tern_disk_stat(const char *path, bool follows_link, struct tern_disk_status
     return true;
 }
 
-bool tern_disk_may_have_writers(const char *path) {
-    // A mapping belongs to the file below an overlay, so a lease does not show it.
-    struct statfs system;
-    if (statfs(path, &system) != 0 || system.f_type == OVERLAYFS_SUPER_MAGIC) return true;
-    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (file < 0) return true;
-    // The kernel grants a read lease only without writers. If one arrives, the default SIGIO would be fatal.
-    bool has_lease = fcntl(file, F_SETSIG, SIGURG) == 0 && fcntl(file, F_SETLEASE, F_RDLCK) == 0;
-    if (has_lease) fcntl(file, F_SETLEASE, F_UNLCK);
-    close(file);
-    return !has_lease;
+bool tern_disk_has_size_limit(int32_t thread) {
+    struct rlimit limit;
+    return prlimit(thread, RLIMIT_FSIZE, NULL, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
 }
 
 bool tern_disk_is_direct(int32_t flags) { return flags & O_DIRECT; }
@@ -374,6 +385,11 @@ void tern_disk_continue(int listener, uint64_t id) {
 
 void tern_disk_answer(int listener, uint64_t id, int error) {
     struct seccomp_notif_resp response = {.id = id, .error = -error};
+    ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
+}
+
+void tern_disk_return(int listener, uint64_t id, long result) {
+    struct seccomp_notif_resp response = {.id = id, .val = result};
     ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 

@@ -1,5 +1,7 @@
+import CDiskCalls
 import Glibc
 import Platform
+
 /// An intercepted call that concerns a member's data or WAL directory.
 enum DiskCall {
     /// A path that leads to a file while the call waits, even if the file was deleted.
@@ -15,23 +17,16 @@ enum DiskCall {
         var canFail: Bool { if case .disk(let canFail) = self { canFail } else { true } }
     }
 
-    enum WriteMode {
-        case buffered
-        /// Past the page cache but without a sync, so that its durability depends on the hardware.
-        case direct
-        case synced
-    }
-
     case sync(Scope)
-    /// A copy takes its bytes from another descriptor.
-    case write(File, Range<Int>, WriteMode, isCopy: Bool)
-    /// The creation of a shared mapping.
-    case map(File, isWritable: Bool)
+    /// Its place depends on the calls before it, so `FileWrite` reads that at the last moment.
+    case write(File, tern_disk_call)
+    /// The creation of a writable shared mapping.
+    case map(File)
     /// Writes or syncs through AIO, whose completion the lab does not see.
     case asynchronous([File])
     /// A call after which any file may be synced unseen, such as the setup of an io_uring.
     case opaque
-    case allocate(File, sizeMin: Int)
+    case allocate(File, sizeMin: Int, zeroed: Range<Int>)
     case truncate(File, size: Int)
     case create(String)
     case rename(String, to: String)
@@ -42,7 +37,7 @@ enum DiskCall {
     /// The file whose content or size it changes.
     var changedFile: File? {
         switch self {
-        case .write(let file, _, _, _), .allocate(let file, _), .truncate(let file, _): file
+        case .write(let file, _), .allocate(let file, _, _), .truncate(let file, _): file
         default: nil
         }
     }
@@ -61,7 +56,7 @@ enum DiskCall {
             fnmatch(pattern, String(path.split(separator: "/").last ?? ""), 0) == 0
         }
         switch self {
-        case .sync(.file(let file)), .write(let file, _, _, _), .allocate(let file, _),
+        case .sync(.file(let file)), .write(let file, _), .allocate(let file, _, _),
             .truncate(let file, _):
             guard let path = try? Files.destination(ofLink: file) else { return false }
             return matches(path)

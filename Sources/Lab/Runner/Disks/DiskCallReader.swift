@@ -4,9 +4,6 @@ import Platform
 
 /// Interprets the calls of one process through `/proc`.
 struct DiskCallReader {
-    /// The most bytes that Linux writes in one call.
-    private static let writeMax: Int64 = 0x7FFF_F000
-
     let locator: FileLocator
     /// Whether a file has unsynced changes, which a call can also reach after it has left the directories.
     let hasChanges: @Sendable (FileID) -> Bool
@@ -27,16 +24,21 @@ struct DiskCallReader {
             return isOnDisk ? .sync(.disk(canFail: true)) : nil
         case .TERN_DISK_SYNC_ALL: return .sync(.disk(canFail: false))
         case .TERN_DISK_WRITE, .TERN_DISK_COPY:
-            return self.file(of: call).flatMap { Self.write(call, to: $0) }
+            guard call.length > 0 else { return nil }
+            return self.file(of: call).map { .write($0, call) }
         case .TERN_DISK_MAP:
-            return self.file(of: call).map { .map($0, isWritable: call.flags & PROT_WRITE != 0) }
+            guard call.flags & PROT_WRITE != 0 else { return nil }
+            return self.file(of: call).map { .map($0) }
         case .TERN_DISK_SUBMIT_AIO: return self.submission(call)
         case .TERN_DISK_SET_UP_IO_URING: return .opaque
-        case .TERN_DISK_ALLOCATE:
-            return self.file(of: call).map { .allocate($0, sizeMin: Int(call.length)) }
+        case .TERN_DISK_ALLOCATE: return self.allocation(call)
         case .TERN_DISK_TRUNCATE:
             guard call.length >= 0 else { return nil }
             return self.file(of: call).map { .truncate($0, size: Int(call.length)) }
+        case .TERN_DISK_TRUNCATE_PATH:
+            guard call.length >= 0, let path = self.path(call.path, of: call), self.contains(path)
+            else { return nil }
+            return Files.isFile(path) ? .truncate(path, size: Int(call.length)) : nil
         case .TERN_DISK_OPEN, .TERN_DISK_MAKE_DIRECTORY:
             guard let path = self.path(call.path, of: call), self.contains(path) else { return nil }
             let creates = call.action == .TERN_DISK_MAKE_DIRECTORY || call.flags & O_CREAT != 0
@@ -104,25 +106,18 @@ struct DiskCallReader {
         return files.isEmpty ? nil : .asynchronous(files)
     }
 
-    private static func write(_ call: tern_disk_call, to file: DiskCall.File) -> DiskCall? {
-        let info = try? Files.readText("/proc/\(call.thread)/fdinfo/\(call.descriptor)")
-        // It begins with "pos: DECIMAL" and "flags: OCTAL".
-        let words = info?.split(maxSplits: 4, whereSeparator: \.isWhitespace) ?? []
-        guard words.count >= 4, let position = Int(words[1]),
-            let opened = Int32(words[3], radix: 8),
-            call.length > 0, call.offset < 1 << 50
+    private func allocation(_ call: tern_disk_call) -> DiskCall? {
+        guard (0..<1 << 60).contains(call.offset), (1..<1 << 60).contains(call.length),
+            let file = self.file(of: call)
         else { return nil }
-        let flags = (opened | call.flags) & ~call.ignored_flags
-        var offset = call.offset >= 0 ? Int(call.offset) : position
-        if flags & O_APPEND != 0 { offset = Files.size(file) ?? 0 }
-        let range = offset..<offset + Int(min(call.length, self.writeMax))
-        let isCopy = call.action == .TERN_DISK_COPY
-        if flags & O_DSYNC != 0 { return .write(file, range, .synced, isCopy: isCopy) }
-        if tern_disk_is_direct(flags) { return .write(file, range, .direct, isCopy: isCopy) }
-        guard isCopy else { return .write(file, range, .buffered, isCopy: false) }
-        // A copy often asks for gigabytes. The former size is enough to revert the part that it appends.
-        let size = Files.size(file) ?? 0
-        return .write(file, range.clamped(to: 0..<size), .buffered, isCopy: true)
+        let range = Int(call.offset)..<Int(call.offset + call.length)
+        let keepsSize = call.flags & FALLOC_FL_KEEP_SIZE != 0
+        let zeroes = call.flags & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE) != 0
+        return .allocate(
+            file,
+            sizeMin: keepsSize ? 0 : range.upperBound,
+            zeroed: zeroes ? range : 0..<0
+        )
     }
 
     private func path(_ argument: tern_disk_path, of call: tern_disk_call) -> String? {

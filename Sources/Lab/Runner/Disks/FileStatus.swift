@@ -25,13 +25,6 @@ package struct FileStatus: Equatable, Sendable {
     /// The time of the last change to its content, since 1970.
     let modified: Duration
 
-    /// The current time on the clock of `modified`.
-    static var now: Duration {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return Duration(time)
-    }
-
     init?(of path: String, followsLink: Bool = true) {
         var status = tern_disk_status()
         guard tern_disk_stat(path, followsLink, &status) else { return nil }

@@ -71,9 +71,6 @@ package final class MemberDisk: Sendable {
         deinit { close(self.descriptor) }
     }
 
-    /// Reading a thread's state costs too much to do it at each call.
-    private static let reviewMicroseconds: UInt32 = 50_000
-
     private let tern: String
     package let outsideSyncs: OutsideSyncs?
     private let state: Mutex<State>
@@ -99,17 +96,25 @@ package final class MemberDisk: Sendable {
     ///
     /// `processEnded` must follow its end.
     package func start(_ plan: ProcessPlan, directories: [String]) async throws -> ChildProcess {
-        let (child, descriptor) = try await self.interception.start(plan, through: self.tern)
-        let listener = Listener(descriptor, process: self.state.withLock { $0.process })
         let locator = FileLocator(directories: directories.map(Files.canonical))
+        let wasSynced = self.outsideSyncs?.takeMarkers(of: locator.directories) ?? false
+        self.state.withLock { $0.directories = locator.directories }
+        if self.interception == .writes {
+            await self.withChangesOnThread {
+                $0.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
+            }
+        }
+        let child: ChildProcess
+        let descriptor: Int32
+        do {
+            (child, descriptor) = try await self.interception.start(plan, through: self.tern)
+        } catch {
+            self.state.withLock { $0.changes.endProcess() }
+            throw error
+        }
+        let listener = Listener(descriptor, process: self.state.withLock { $0.process })
         let reader = DiskCallReader(locator: locator) { id in
             self.state.withLock { $0.changes.contains(id) }
-        }
-        let wasSynced = self.outsideSyncs?.takeMarkers(of: locator.directories) ?? false
-        self.state.withLock { state in
-            state.directories = locator.directories
-            guard state.interception == .writes else { return }
-            state.changes.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
         }
         DetachedThread.start {
             var call = tern_disk_call()
@@ -117,17 +122,19 @@ package final class MemberDisk: Sendable {
                 self.receive(call, through: reader, listener)
             }
         }
-        if self.interception == .writes { self.reviewCalls(whileOpen: listener) }
         return child
     }
 
-    /// An idle member makes no call that shows the end of its last write, which would explain any later change.
-    private func reviewCalls(whileOpen listener: Listener) {
-        DetachedThread.start { [weak listener] in
-            while listener != nil {
-                usleep(Self.reviewMicroseconds)
-                ModificationCounter.shared.readEvents()
-                self.state.withLock { $0.changes.reviewCalls() }
+    /// Reads whole files between two processes, without holding up the supervisor or its questions to the disk.
+    private func withChangesOnThread<Value: Sendable>(
+        _ body: @escaping @Sendable (inout UnsyncedChanges) -> Value
+    ) async -> Value {
+        await withCheckedContinuation { continuation in
+            DetachedThread.start {
+                var changes = self.state.withLock { $0.changes }
+                let value = body(&changes)
+                self.state.withLock { $0.changes = changes }
+                continuation.resume(returning: value)
             }
         }
     }
@@ -148,9 +155,8 @@ package final class MemberDisk: Sendable {
             return self.serve(own, id: call.id, thread: call.thread, listener)
         }
         // The file may be moved into the directories later.
-        let file = FileStatus(of: DiskCallReader.handle(of: call))
-        self.continueSync(call.id, listener) { changes in
-            if let file { changes.noteSync(ofOutside: file) }
+        self.continueSync(call.id, listener) {
+            $0.noteSync(ofOutside: DiskCallReader.handle(of: call))
         }
     }
 
@@ -165,22 +171,27 @@ package final class MemberDisk: Sendable {
     }
 
     /// Completes a power loss; after any other end, the changes stay unsynced in the page cache.
-    package func processEnded() {
-        self.state.withLock { state in
+    package func processEnded() async {
+        let seed = self.state.withLock { state in
             let wasSyncedOutside = self.outsideSyncs?.takeMarkers(of: state.directories) ?? false
             if wasSyncedOutside { state.changes.keepAllUntested() }
             state.changes.endProcess()
             state.process += 1
-            if let seed = state.outage.take() {
-                var random = SeededRandom(seed: seed)
-                state.lastLoss = Result { () throws(PlatformError) in
-                    try state.changes.lose(by: &random)
-                }
-                state.untestedFiles = state.changes.untestedPaths
-                state.changes = UnsyncedChanges()
-                state.firstPoweredProcess = state.process
-            }
             state.trap.take()?.disarm()
+            if state.outage != nil { state.firstPoweredProcess = state.process }
+            return state.outage.take()
+        }
+        guard let seed else { return }
+        let outcome = await self.withChangesOnThread { changes in
+            var random = SeededRandom(seed: seed)
+            return Result { () throws(PlatformError) in try changes.lose(by: &random) }
+        }
+        self.state.withLock { state in
+            state.lastLoss = outcome.map(\.loss)
+            switch outcome {
+            case .success(let result): state.untestedFiles = result.untested
+            case .failure: state.changes = UnsyncedChanges()
+            }
         }
     }
 
@@ -215,7 +226,6 @@ package final class MemberDisk: Sendable {
             state.outage = seed
             state.lastLoss = nil
             state.untestedFiles = []
-            state.changes.untested.reviewMappings()
         }
     }
 
@@ -236,14 +246,33 @@ package final class MemberDisk: Sendable {
         let resume: @Sendable () -> Void = { self.serve(call, id: id, thread: thread, listener) }
         if let trap, trap.holds(call, resume: resume) { return }
         if case .sync(let scope) = call { return self.serveSync(of: scope, id: id, listener) }
+        if self.serveChange(call, id: id, thread: thread, listener) { return }
+        DetachedThread.start {
+            while !self.serveChange(call, id: id, thread: thread, listener) { usleep(100) }
+        }
+    }
+
+    /// False if the call must wait for another on its file.
+    private func serveChange(
+        _ call: DiskCall,
+        id: UInt64,
+        thread: pid_t,
+        _ listener: Listener
+    ) -> Bool {
         self.state.withLock { state in
-            guard state.outage == nil, state.process == listener.process else { return }
+            guard state.outage == nil, state.process == listener.process else { return true }
             guard !call.needsSpace || state.hit(by: call, { $0 == .full }).isEmpty else {
-                return tern_disk_answer(listener.descriptor, id, ENOSPC)
+                tern_disk_answer(listener.descriptor, id, ENOSPC)
+                return true
             }
+            guard state.changes.prepare(for: call) else { return false }
             if case .write = call { state.hasSeenWrites = true }
-            state.changes.note(call, by: thread)
-            tern_disk_continue(listener.descriptor, id)
+            if let written = state.changes.note(call, by: thread) {
+                tern_disk_return(listener.descriptor, id, written)
+            } else {
+                tern_disk_continue(listener.descriptor, id)
+            }
+            return true
         }
     }
 
@@ -257,7 +286,7 @@ package final class MemberDisk: Sendable {
                 }
             }
             if state.wasReady { state.hasSyncedSinceReady = true }
-            return (conditions, state.changes.beginSync())
+            return (conditions, state.changes.beginSync(of: scope))
         }
         guard !conditions.values.contains(.failing) else {
             return tern_disk_answer(listener.descriptor, id, EIO)
@@ -282,14 +311,14 @@ package final class MemberDisk: Sendable {
         id: UInt64,
         _ listener: Listener
     ) {
-        let version = FileStatus(of: file).map(FileVersion.current)
+        let fileID = FileID(of: file)
         guard let own = OpenFile(file, flags: O_RDONLY) else {
-            return self.continueSync(id, listener) { $0.endSync(of: version, through: interval) }
+            return self.continueSync(id, listener) { $0.endSync(of: fileID, through: interval) }
         }
         let error = withExtendedLifetime(own) { fdatasync(own.descriptor) == 0 ? 0 : errno }
         self.state.withLock { state in
             guard state.completesSyncs(of: listener) else { return }
-            if error == 0 { state.changes.endSync(of: version, through: interval) }
+            if error == 0 { state.changes.endSync(of: fileID, through: interval) }
             tern_disk_answer(listener.descriptor, id, error)
         }
     }

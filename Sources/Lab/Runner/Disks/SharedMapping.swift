@@ -13,21 +13,16 @@ struct SharedMapping {
     let inode: ino_t
     /// The offsets in the file.
     let range: Range<Int>
-    let isWritable: Bool
 
     /// A path that leads the lab to the file.
     var handle: String { FileLocator.handle(of: self.path, in: self.process) }
 
     /// The mappings of a process, cut to a range of addresses; nil if they cannot be read.
-    static func all(of process: pid_t, within addresses: Range<Int> = 0..<Int.max) -> [Self]? {
+    static func all(of process: pid_t, within addresses: Range<Int>) -> [Self]? {
         guard let text = try? Files.readText("/proc/\(process)/maps") else { return nil }
         return text.utf8.split(separator: UInt8(ascii: "\n")).compactMap {
             Self(line: Substring($0), of: process, within: addresses)
         }
-    }
-
-    static func writable(of processes: some Sequence<pid_t>) -> [Self] {
-        processes.flatMap { Self.all(of: $0) ?? [] }.filter(\.isWritable)
     }
 
     private init?(line: Substring, of process: pid_t, within addresses: Range<Int>) {
@@ -43,6 +38,5 @@ struct SharedMapping {
         self.inode = inode
         self.process = process
         self.range = start..<start + part.count
-        self.isWritable = words[1].contains("w")
     }
 }

@@ -7,6 +7,8 @@ import Platform
 package struct PowerLoss: Hashable, Sendable, CustomStringConvertible {
     /// Whether a random part of the unsynced changes was kept.
     package var isTorn: Bool
+    /// When the process had ended, and the lab began to revert its changes.
+    package let time = MonotonicClock.now()
     package var bytes = 0
     /// The reverted creations, renames and deletions.
     package var entries = 0
@@ -32,8 +34,8 @@ struct UnsyncedChanges {
     ///
     /// Until then, another thread's write can save bytes or a size from before it.
     private var durableWrites: [pid_t: (id: FileID, range: Range<Int>)] = [:]
-    var untested = UntestedFiles()
-    private var seen = SeenChanges()
+    private var untested = UntestedFiles()
+    private var expected = ExpectedContents()
     /// Canonical paths.
     private var directories: [String] = []
     /// The directories as the last process left them; nil while one runs, and before the first.
@@ -41,72 +43,47 @@ struct UnsyncedChanges {
 
     func contains(_ id: FileID) -> Bool { self.files[id] != nil }
 
-    /// The paths of the files in which `lose` may have kept unsynced data.
-    var untestedPaths: [String] {
-        let files = DirectoryListing(of: self.directories).files
-        // The writes through a mapping are seen only by their time, which the member's own can hide.
-        let isOpenElsewhere = files.keys.contains { tern_disk_may_have_writers($0) }
-        let processes = isOpenElsewhere ? ProcessTable.all().map(\.pid) : []
-        // Unrelated files are not examined, because their mounts may hang.
-        let inodes = Set(files.values.map(\.id.inode))
-        let mappings = SharedMapping.writable(of: processes).filter { inodes.contains($0.inode) }
-        let mapped = Set(mappings.compactMap { FileID(of: $0.handle) })
-        let untested = files.filter { _, file in
-            self.untested.contains(file.id) || mapped.contains(file.id)
-        }
-        return untested.keys.sorted()
-    }
-
     /// Goes on with the changes of the last process, unless another program has worked on the files since.
     ///
     /// Such a program, or the lab itself, may have synced them or built on their content.
     mutating func beginProcess(in directories: [String], wasSyncedOutside: Bool) {
         self.directories = directories
         let listing = DirectoryListing(of: directories)
-        self.seen = SeenChanges(listing)
-        guard let former = self.listingAtExit.take(), former != listing || wasSyncedOutside else {
-            return
-        }
+        let former = self.listingAtExit.take()
+        let changed = listing.files.filter { former?.entries[$0] != $1 }
+        for (path, file) in changed { self.expected.accept(file.id, at: path) }
+        guard former != listing || wasSyncedOutside else { return }
         for id in Array(self.files.keys) { self.keepUntested(id) }
         self.entries.commitAll()
-        let unchanged = Set(listing.files.filter { former.entries[$0] == $1 }.values.map(\.id))
-        self.untested.untilSync = self.untested.untilSync.filter { unchanged.contains($0.key) }
+        for file in changed.values { self.untested.untilSync[file.id] = nil }
     }
 
-    /// Compares the directories with the calls that were seen, after a process has ended in any way.
+    /// Forgets the calls and the mappings of a process that has ended in any way.
     mutating func endProcess() {
         for thread in Array(self.durableWrites.keys) { self.completeWrite(of: thread) }
+        self.expected.endProcess()
         let listing = DirectoryListing(of: self.directories)
-        for file in listing.files.values { self.noteUnseenChanges(.current(file)) }
-        let reachable = Set(listing.files.values.map(\.id) + self.entries.removedFiles)
+        let reachable = Set(self.reachableFiles(in: listing).keys)
         // Any program may sync a file that has left the directories.
         self.files = self.files.filter { reachable.contains($0.key) }
+        self.expected.keepOnly(reachable)
         // Mappings and rings end with the process, but their writes stay unsynced.
         let untested = reachable.filter(self.untested.contains)
         self.untested = UntestedFiles()
-        for id in untested { self.untested.untilSync[id] = self.interval }
+        for id in untested {
+            self.untested.untilSync[id] = self.interval
+            self.expected.markSuspect(id)
+        }
         self.listingAtExit = listing
     }
 
-    private mutating func noteUnseenChanges(_ version: FileVersion) {
-        let id = version.status.id
-        guard !self.untested.mapped.contains(id) else { return }
-        switch self.seen.compare(version) {
-        case .explained: return
-        case .unexplained: self.keepUntested(id)
-        case .uncertain: self.untested.untilSync[id] = self.interval
+    /// A path to each file that is listed, or that a power loss can bring back.
+    private func reachableFiles(in listing: DirectoryListing) -> [FileID: String] {
+        var paths = Dictionary(listing.files.map { ($0.value.id, $0.key) }, uniquingKeysWith: min)
+        for file in self.entries.removedFiles {
+            if let id = FileID(of: file.handle) { paths[id] = file.handle }
         }
-        self.seen.accept(version)
-    }
-
-    private mutating func begin(_ call: DiskCall, by thread: pid_t) {
-        guard let handle = call.changedFile, let id = FileID(of: handle) else { return }
-        let isWatched = ModificationCounter.shared.watch(id, at: handle, in: thread)
-        // The handle is gone if the caller has died.
-        guard let version = FileStatus(of: handle).map(FileVersion.current) else { return }
-        self.noteUnseenChanges(version)
-        self.seen.begin(call, on: version, by: thread)
-        if !isWatched { self.untested.untilSync[id] = self.interval }
+        return paths
     }
 
     private mutating func keepUntested(_ id: FileID) {
@@ -118,30 +95,36 @@ struct UnsyncedChanges {
     /// Notes that a thread's earlier calls have returned, because it has made another.
     mutating func noteReturn(of thread: pid_t) {
         self.completeWrite(of: thread)
-        self.seen.endCall(by: thread)
+        self.expected.noteReturn(of: thread)
     }
 
-    /// Notes the return of the calls whose threads have exited or are idle.
-    mutating func reviewCalls() { self.seen.reviewCalls() }
+    /// Whether a call may be noted now; false while the kernel may still perform another on its file.
+    ///
+    /// The lab could not tell in which order the kernel performs the two.
+    mutating func prepare(for call: DiskCall) -> Bool {
+        guard let id = call.changedFile.flatMap(FileID.init(of:)) else { return true }
+        return self.expected.finishChange(of: id)
+    }
 
-    /// Notes a call before the kernel performs it.
-    mutating func note(_ call: DiskCall, by thread: pid_t) {
-        guard !self.untested.includesAll else { return }
-        self.begin(call, by: thread)
+    /// Notes a call after `prepare`, and before the kernel performs it.
+    ///
+    /// - Returns: The number of bytes, if the lab has written them in the caller's place.
+    mutating func note(_ call: DiskCall, by thread: pid_t) -> Int? {
+        guard !self.untested.includesAll else { return nil }
+        if case .write(let file, let arguments) = call {
+            return self.noteWrite(arguments, to: file)
+        }
+        self.noteOther(call, by: thread)
+        return nil
+    }
+
+    private mutating func noteOther(_ call: DiskCall, by thread: pid_t) {
         switch call {
-        case .sync: break
-        case .write(let file, let range, .buffered, _): self.save(range, of: file)
-        case .write(let file, let range, let mode, _):
+        case .sync, .write: break
+        case .map(let file):
+            // The file is kept, so its creation must be too.
             self.entries.commitAll()
-            guard let id = FileID(of: file) else { return }
-            // Concurrent appends can move this one further back.
-            let size = Files.size(file) ?? 0
-            let end = range.upperBound > size ? Int.max : range.upperBound
-            self.durableWrites[thread] = (id, range.lowerBound..<end)
-            if mode == .direct { self.untested.untilSync[id] = self.interval }
-        case .map(let file, isWritable: true):
             if let id = FileID(of: file) { self.untested.mapped.insert(id) }
-        case .map(_, isWritable: false): self.untested.noteReadOnlyMapping(by: thread)
         case .asynchronous(let files):
             self.entries.commitAll()
             for id in files.compactMap(FileID.init(of:)) {
@@ -149,9 +132,20 @@ struct UnsyncedChanges {
                 self.untested.asynchronous.insert(id)
             }
         case .opaque: self.keepAllUntested()
-        case .allocate(let file, let size):
-            if size > Files.size(file) ?? 0 { self.resize(file, to: size) }
-        case .truncate(let file, let size): self.resize(file, to: size)
+        case .allocate(let file, let sizeMin, let zeroed):
+            let size = Files.size(file) ?? 0
+            let change = PendingChange(
+                zeroing: zeroed,
+                of: file,
+                newSize: max(size, sizeMin),
+                by: thread
+            )
+            self.expected.begin(change, of: file)
+            if sizeMin > size { self.resize(file, to: sizeMin) }
+        case .truncate(let file, let size):
+            let change = PendingChange(zeroing: size..<Int.max, of: file, newSize: size, by: thread)
+            self.expected.begin(change, of: file)
+            self.resize(file, to: size)
         case .create(let path): self.entries.note(.created(path), in: self.interval)
         case .rename(let path, let destination):
             let replaced = OpenFile(destination, flags: O_RDONLY)
@@ -168,6 +162,31 @@ struct UnsyncedChanges {
         }
     }
 
+    private mutating func noteWrite(_ call: tern_disk_call, to handle: DiskCall.File) -> Int? {
+        guard let id = FileID(of: handle) else { return nil }
+        guard let write = FileWrite(call, to: handle) else {
+            self.expected.markSuspect(id)
+            return nil
+        }
+        guard !write.range.isEmpty else { return nil }
+        self.expected.begin(PendingChange(write, to: handle, by: call.thread), of: handle)
+        guard write.mode == .buffered else {
+            self.entries.commitAll()
+            self.durableWrites[call.thread] = (id, write.range)
+            if write.mode == .direct { self.untested.untilSync[id] = self.interval }
+            return nil
+        }
+        self.save(write.range, of: handle)
+        // The kernel might read other bytes, because PostgreSQL changes its pages while it writes them.
+        guard write.isPlainPwrite, let file = self.files[id]?.file else { return nil }
+        do { try file.write(write.bytes, at: write.range.lowerBound) } catch {
+            // The kernel repeats the write, and gives the caller its own result.
+            return nil
+        }
+        self.expected.noteReturn(of: call.thread)
+        return write.bytes.count
+    }
+
     /// Stops following the changes, because any file may be synced unseen.
     mutating func keepAllUntested() {
         self.commitAll()
@@ -177,7 +196,9 @@ struct UnsyncedChanges {
     mutating func commitAll() {
         self.files = [:]
         self.untested.untilSync = [:]
-        self.seen.accept(DirectoryListing(of: self.directories))
+        for (path, file) in DirectoryListing(of: self.directories).files {
+            self.expected.acceptBeforeSync(file.id, at: path)
+        }
         self.entries.commitAll()
     }
 
@@ -221,17 +242,20 @@ struct UnsyncedChanges {
     }
 
     /// Starts a sync, and returns the last interval that it covers.
-    mutating func beginSync() -> Int {
+    mutating func beginSync(of scope: DiskCall.Scope) -> Int {
+        let followsWrites = !self.directories.isEmpty
+        if followsWrites, case .file(let file) = scope, let id = FileID(of: file) {
+            let hasUnseenChanges = self.expected.acceptBeforeSync(id, at: file)
+            if hasUnseenChanges { self.keepUntested(id) }
+        }
         defer { self.interval += 1 }
         return self.interval
     }
 
-    /// `version` is the file as it was when the sync started.
-    mutating func endSync(of version: FileVersion?, through interval: Int) {
+    /// `id` is nil for a directory.
+    mutating func endSync(of id: FileID?, through interval: Int) {
         self.entries.commit(through: interval)
-        guard let version else { return }
-        let id = version.status.id
-        self.seen.accept(version)
+        guard let id else { return }
         self.files[id]?.commit(through: interval)
         if self.files[id]?.isEmpty == true { self.files[id] = nil }
         if let written = self.untested.untilSync[id], written <= interval {
@@ -240,11 +264,13 @@ struct UnsyncedChanges {
     }
 
     /// Such a sync commits the journal of its own file system only.
-    mutating func noteSync(ofOutside file: FileStatus) {
+    mutating func noteSync(ofOutside handle: DiskCall.File) {
         let devices = self.directories.compactMap { FileStatus(of: $0)?.id.device }
-        guard devices.contains(file.id.device) else { return }
+        guard let file = FileStatus(of: handle), devices.contains(file.id.device) else { return }
         self.entries.commitAll()
-        self.seen.accept(.current(file))
+        guard !file.isDirectory else { return }
+        self.expected.markSuspect(file.id)
+        self.expected.acceptBeforeSync(file.id, at: handle)
         self.files[file.id] = nil
         self.untested.untilSync[file.id] = nil
     }
@@ -258,17 +284,46 @@ struct UnsyncedChanges {
         }
     }
 
-    /// Reverts all changes or a random part of them, after `endProcess`.
-    mutating func lose(by random: inout SeededRandom) throws(PlatformError) -> PowerLoss {
-        var loss = PowerLoss(isTorn: random.chance(0.5))
-        // Contents come first, because a deleted file is restored from its content.
-        for (_, file) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {
-            loss.bytes += try file.lose(isTorn: loss.isTorn, by: &random)
+    /// Compares all files with the calls that were seen, and keeps those that differ.
+    private mutating func keepFilesWithUnseenChanges() {
+        let paths = self.reachableFiles(in: DirectoryListing(of: self.directories))
+        // The files to revert come last, because another program may still be writing.
+        let ordered = paths.sorted { !self.contains($0.key) && self.contains($1.key) }
+        var differing: [FileID] = []
+        for (id, path) in ordered {
+            if self.expected.accept(id, at: path) { differing.append(id) }
         }
-        // The lab's own descriptors would count as writers in `untestedPaths`.
-        self.files = [:]
+        for id in differing {
+            // A difference that the member's own mapping explains is no sign of another program's sync.
+            if self.untested.contains(id) { self.files[id] = nil } else { self.keepUntested(id) }
+        }
+        // A file comes back as a copy, which would not be named.
+        let removed = self.entries.removedFiles.compactMap { FileID(of: $0.handle) }
+        if removed.contains(where: self.untested.contains) { self.entries.commitAll() }
+    }
+
+    /// Reverts all changes or a random part of them, after `endProcess`, and takes the result as durable.
+    ///
+    /// It also returns the paths of the files in which it may have kept unsynced data.
+    mutating func lose(
+        by random: inout SeededRandom
+    ) throws(PlatformError) -> (loss: PowerLoss, untested: [String]) {
+        var loss = PowerLoss(isTorn: random.chance(0.5))
+        self.keepFilesWithUnseenChanges()
+        // Contents come first, because a deleted file is restored from its content.
+        for (id, changes) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {
+            loss.bytes += try changes.lose(isTorn: loss.isTorn, by: &random)
+            self.expected.accept(id, at: changes.file.handle)
+        }
         let count = self.entries.count
         loss.entries = try self.entries.lose(last: loss.isTorn ? random.below(count + 1) : count)
-        return loss
+        let listing = DirectoryListing(of: self.directories)
+        let untested = listing.files.filter { self.untested.contains($0.value.id) }.keys.sorted()
+        for (path, file) in listing.files where !self.expected.contains(file.id) {
+            self.expected.accept(file.id, at: path)
+        }
+        self.commitAll()
+        self.listingAtExit = listing
+        return (loss, untested)
     }
 }

@@ -21,12 +21,11 @@ struct UnsyncedEntries {
     var count: Int { self.changes.count }
 
     /// The deleted and replaced files that a power loss can bring back.
-    var removedFiles: [FileID] {
+    var removedFiles: [OpenFile] {
         self.changes.compactMap { _, change in
             switch change {
             case .created: nil
-            case .renamed(_, _, let file), .deleted(_, let file):
-                file.flatMap { FileID(of: $0.handle) }
+            case .renamed(_, _, let file), .deleted(_, let file): file
             }
         }
     }

@@ -16,7 +16,7 @@ struct UnsyncedFile {
     /// The unit that a disk writes atomically.
     private static let sectorSize = 512
 
-    private let file: OpenFile
+    let file: OpenFile
     private var intervals: [Interval] = []
 
     init(_ file: OpenFile) {

@@ -107,7 +107,8 @@ import Verdicts
             resolved: fault.namedMembers,
             requestedStart: 12 * Self.second,
             requestedEnd: 25 * Self.second,
-            effectiveStart: 24 * Self.second,
+            // The exit is reported after the lab has reverted the files.
+            effectiveStart: (fault.kind == .powerLoss ? 12 : 24) * Self.second,
             effectiveEnd: 25 * Self.second
         )
         let history = try self.history(under: first, [])

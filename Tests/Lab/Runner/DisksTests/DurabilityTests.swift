@@ -38,17 +38,19 @@ import Testing
         try #require(await child.wait() == .exited(0))
     }
 
-    private func untestedAfterPowerLoss() throws -> [String] {
+    private func untestedAfterPowerLoss() async throws -> [String] {
         self.disk.cutPower(seed: 0)
-        self.disk.processEnded()
+        await self.disk.processEnded()
         #expect(try self.disk.takePowerLoss()?.isTorn == false)
         let names = self.disk.untestedFiles.flatMap { $0.split(separator: "/").suffix(1) }
         return names.map(String.init)
     }
 
-    private func expectAfterPowerLoss(_ expected: [String: String], untested: [String] = []) throws
-    {
-        #expect(try self.untestedAfterPowerLoss() == untested)
+    private func expectAfterPowerLoss(
+        _ expected: [String: String],
+        untested: [String] = []
+    ) async throws {
+        #expect(try await self.untestedAfterPowerLoss() == untested)
         var files: [String: String] = [:]
         for name in try Files.list(self.data) {
             files[name] = try Files.readText("\(self.data)/\(name)")
@@ -65,9 +67,9 @@ import Testing
     ])
     func `an exit syncs nothing`(_ first: String, _ second: String, _ log: String) async throws {
         try await self.runMember(Self.unsynced + first)
-        self.disk.processEnded()
+        await self.disk.processEnded()
         try await self.runMember(second)
-        try self.expectAfterPowerLoss(["log": log])
+        try await self.expectAfterPowerLoss(["log": log])
     }
 
     @Test(arguments: [("pass", ["log"]), ("os.fsync(make('log'))", [])])
@@ -76,9 +78,9 @@ import Testing
         _ untested: [String]
     ) async throws {
         try await self.runMember(Self.unsynced + "os.fsync(log); mmap.mmap(log, 1)[:] = b'b'")
-        self.disk.processEnded()
+        await self.disk.processEnded()
         try await self.runMember(second)
-        try self.expectAfterPowerLoss(["log": "b"], untested: untested)
+        try await self.expectAfterPowerLoss(["log": "b"], untested: untested)
     }
 
     @Test(arguments: ["mmap.mmap(old, 1).close()", "submit(old, opcode=3)"])
@@ -89,144 +91,209 @@ import Testing
 
             """
         try await self.runMember(script + Self.unsynced)
-        try self.expectAfterPowerLoss(["log": ""])
+        try await self.expectAfterPowerLoss(["log": ""])
     }
 
     @Test func `work on the files of a stopped member is never reverted`() async throws {
         try await self.runMember(Self.unsynced + "make('other', b'o')")
-        self.disk.processEnded()
+        await self.disk.processEnded()
         try await self.runOther("make('log', b'repaired')")
         try await self.runMember("make('log', b'late', os.O_APPEND)")
-        try self.expectAfterPowerLoss(["log": "repaired", "other": "o"], untested: ["other"])
+        try await self.expectAfterPowerLoss(["log": "repaired", "other": "o"], untested: ["other"])
     }
 
     @Test(arguments: [("make('../new', b'n')", ["new"]), ("os.fsync(make('../new', b'n'))", [])])
     func `a rename from outside syncs nothing`(_ script: String, _ untested: [String]) async throws
     {
         try await self.runMember(Self.unsynced + "\(script); os.rename('../new', 'new')")
-        try self.expectAfterPowerLoss(["log": "", "new": "n"], untested: untested)
+        try await self.expectAfterPowerLoss(["log": "", "new": "n"], untested: untested)
     }
 
     @Test func `a file that has left the directory is left alone`() async throws {
         try await self.runMember(Self.unsynced + "make('old', b'o'); os.rename('old', '../old')")
-        try self.expectAfterPowerLoss(["log": ""])
+        try await self.expectAfterPowerLoss(["log": ""])
         #expect(try Files.readText("\(self.scratch.path)/old") == "o")
     }
 
     @Test func `files that changed unseen are kept and named`() async throws {
         try await self.runMember("make('shared', b's')\n" + Self.unsynced)
-        // File times have the resolution of a tick.
         try await self.runOther(
-            "time.sleep(0.02); make('shared', b'x'); make('new', b'n'); make('empty')"
+            "make('shared', b'x'); make('new', b'n'); make('empty')"
         )
-        try self.expectAfterPowerLoss(
+        try await self.expectAfterPowerLoss(
             ["log": "", "shared": "x", "new": "n", "empty": ""],
             untested: ["new", "shared"]
         )
     }
 
-    /// Runs a member that performs `script` on a synced `log`, and then `wait` until the file begins with x.
-    private func runMember(_ script: String, waitingWith wait: String) async throws {
-        try await self.runMember(
+    /// Runs a member that performs `script` on a synced `log`, computes during `other`, and performs `rest`.
+    ///
+    /// A member that computes makes no call from which the lab could learn that its write has returned.
+    private func runMember(
+        _ script: String,
+        beside other: String,
+        then rest: String = ""
+    ) async throws {
+        let member = Task {
+            try await self.runMember(
+                """
+                log = make('log', b'a'); os.fsync(log)
+                \(script)
+                signal.alarm(60); os.symlink('.', '../written')
+                while not os.path.exists('../done'): pass
+                \(rest)
+                """
+            )
+        }
+        try await self.runOther(
             """
-            log = make('log', b'a'); os.fsync(log)
-            \(script)
-            deadline = time.monotonic() + 30
-            while os.pread(log, 1, 0) != b'x' and time.monotonic() < deadline: \(wait)
+            signal.alarm(60)
+            while not os.path.exists('../written'): time.sleep(0.001)
+            \(other)
+            make('../done')
             """
         )
+        try await member.value
     }
 
-    private static let awaitSecondByte = """
-        signal.alarm(60)
-        while not os.path.exists('log') or os.stat('log').st_size < 2: time.sleep(0.001)
-
-        """
-
-    /// A member that computes makes no call from which the lab could learn that its write has returned.
-    @Test(arguments: [
-        ("os.write(log, b'b')", "pass", "make('log', b'x')"),
-        ("os.write(log, b'b')", "time.sleep(0.05)", "make('log', b'x')"),
-        ("libc.write(log, None, 1); os.write(log, b'b')", "pass", "make('log', b'x')"),
-        (
-            "os.write(log, b'b')", "time.sleep(0.05)",
-            "time.sleep(2); mmap.mmap(make('log'), 1)[:] = b'x'"
-        ),
-    ])
+    @Test(
+        arguments: [
+            "os.write(log, b'b')", "os.write(log, b'b'); libc.write(log, None, 1)",
+            "os.sendfile(log, make('../source', b'b'), 0, 1)",
+            "os.write(log, b'b'); view = mmap.mmap(log, 1)",
+        ],
+        [
+            "make('log', b'x', os.O_SYNC)",
+            "view = mmap.mmap(make('log'), 1); view[:] = b'x'; view.flush()",
+        ]
+    )
     func `another program's overwrite after the member's write is kept and named`(
         _ script: String,
-        _ wait: String,
         _ overwrite: String
     ) async throws {
-        let member = Task { try await self.runMember(script, waitingWith: wait) }
-        try await self.runOther(Self.awaitSecondByte + overwrite)
-        try await member.value
-        try self.expectAfterPowerLoss(["log": "xb"], untested: ["log"])
+        try await self.runMember(script, beside: overwrite)
+        try await self.expectAfterPowerLoss(["log": "xb"], untested: ["log"])
     }
 
-    @Test func `the member's sync covers another program's overwrite`() async throws {
+    @Test(arguments: [
+        ("mmap.mmap(make('log'), 1)[:] = b'x'", ""),
+        ("mmap.mmap(make('log'), 1)[:] = b'x'", "os.pwrite(log, b'a', 0)"),
+        ("os.truncate('log', 0)", ""),
+    ])
+    func `another program's change is named wherever it is`(
+        _ change: String,
+        _ rest: String
+    ) async throws {
+        try await self.runMember("os.pwrite(log, b'b', 1 << 40)", beside: change, then: rest)
+        #expect(try await self.untestedAfterPowerLoss() == ["log"])
+    }
+
+    @Test(arguments: [("", "abxc", ["log"]), ("os.fsync(log)", "abx", [])])
+    func `another program's append is named until the member syncs`(
+        _ sync: String,
+        _ log: String,
+        _ untested: [String]
+    ) async throws {
+        try await self.runMember(
+            "os.write(log, b'b')",
+            beside: "make('log', b'x', os.O_APPEND)",
+            then: "\(sync)\nos.pwrite(log, b'c', 3)"
+        )
+        try await self.expectAfterPowerLoss(["log": log], untested: untested)
+    }
+
+    @Test func `a deleted file that the lab cannot follow stays deleted`() async throws {
+        try await self.runMember(
+            Self.unsynced + "os.fsync(log); mmap.mmap(log, 1)[:] = b'b'; os.unlink('log')"
+        )
+        try await self.expectAfterPowerLoss([:])
+    }
+
+    /// Each round ends in a power loss, so the later ones begin with reverted and restored files.
+    @Test(arguments: 0..<3)
+    func `no series of the member's own calls is taken for another program's`(
+        seed: Int
+    ) async throws {
+        for round in 0..<3 {
+            let script = """
+                import random; random.seed('\(seed) \(round)')
+                def size(): return random.randrange(1, random.choice([10, 5_000, 300_000]))
+                def data(): return random.choice([random.randbytes, bytes])(size())
+                source = make('../source', random.randbytes(200_000))
+                for _ in range(60):
+                    name = random.choice('abc')
+                    file = make(name, flags=random.choice([0, 0, 0, os.O_APPEND, os.O_DSYNC, os.O_TRUNC]))
+                    os.lseek(file, size(), os.SEEK_SET)
+                    calls = [
+                        lambda: os.write(file, data()),
+                        lambda: os.pwritev(file, [data(), b'', data()], size()),
+                        lambda: os.sendfile(file, source, size(), size()),
+                        lambda: os.copy_file_range(source, file, 1 << 30, size()),
+                        lambda: os.ftruncate(file, size()),
+                        lambda: os.truncate(name, size()),
+                        lambda: libc.creat(name.encode(), 0o600),
+                        lambda: libc.fallocate(file, random.choice([0, 1, 3, 16]), size(), size()),
+                        lambda: os.write(os.open(name, os.O_RDONLY), data()),
+                        lambda: os.rename(name, random.choice('abc')),
+                        lambda: os.unlink(name),
+                    ]
+                    try: random.choice(calls)()
+                    except OSError: pass
+                """
+            try await self.runMember(script)
+            #expect(try await self.untestedAfterPowerLoss() == [])
+        }
+    }
+
+    @Test(arguments: [
+        ("os.close(make('log', b'b', os.O_APPEND))", 0), ("os.write(log, b'b')", 0),
+        ("os.write(synced, b'b')", 400),
+    ])
+    func `the member's concurrent writes are not taken for those of another program`(
+        _ write: String,
+        _ kept: Int
+    ) async throws {
         let script = """
-            os.write(log, b'b'); signal.alarm(60)
-            while not os.path.exists('done'): pass
-            os.fsync(log); os.write(log, b'c')
-            """
-        let member = Task { try await self.runMember(Self.unsynced + script) }
-        try await self.runOther(Self.awaitSecondByte + "make('log', b'x'); make('done')")
-        try await member.value
-        try self.expectAfterPowerLoss(["log": "xb", "done": ""])
-    }
-
-    @Test func `another program's overwrite after the member's copy is named`() async throws {
-        let copy = "os.sendfile(log, make('../source', b'b'), 0, 1)"
-        let member = Task { try await self.runMember(copy, waitingWith: "pass") }
-        try await self.runOther(Self.awaitSecondByte + "make('log', b'x')")
-        try await member.value
-        #expect(try self.untestedAfterPowerLoss() == ["log"])
-    }
-
-    @Test func `a file that another program has mapped is named`() async throws {
-        let script = """
-            log = make('log'); view = shared(log, mmap.PROT_WRITE); os.close(log)
-            ctypes.memmove(view, b'x', 1); time.sleep(60)
-            """
-        let other = try await ChildProcess.start(self.plan(Self.awaitSecondByte + script))
-        defer { other.signal(SIGKILL) }
-        try await self.runMember("os.pwrite(log, b'b', 4096)", waitingWith: "pass")
-        #expect(try self.untestedAfterPowerLoss() == ["log"])
-    }
-
-    @Test func `the member's concurrent writes are not taken for those of another program`()
-        async throws
-    {
-        let script = """
+            synced = make('log', flags=os.O_DSYNC)
             def append():
-                for _ in range(200): os.close(make('log', b'b', os.O_APPEND))
+                for _ in range(100): \(write)
             threads = [threading.Thread(target=append) for _ in range(4)]
             for thread in threads: thread.start()
             for thread in threads: thread.join()
             """
         try await self.runMember(Self.unsynced + script)
-        try self.expectAfterPowerLoss(["log": ""])
+        try await self.expectAfterPowerLoss(["log": String(repeating: "b", count: kept)])
     }
 
-    @Test func `another program's append between two writes of the member is named`() async throws {
-        let member = Task {
-            try await self.runMember(
-                Self.unsynced + """
-                    os.write(log, b'b')
-                    while os.fstat(log).st_size < 3: time.sleep(0.01)
-                    os.pwrite(log, b'c', 3)
-                    """
-            )
-        }
-        try await self.runOther(
+    @Test func `a page may change while the member writes it`() async throws {
+        let script = """
+            page = mmap.mmap(-1, 4096)
+            child = os.fork()
+            if child == 0:
+                signal.alarm(60)
+                while True: page[:8] = os.urandom(8)
+            for _ in range(500): assert os.pwrite(log, page, 0) == 4096
+            os.kill(child, signal.SIGKILL); os.wait()
             """
-            while not os.path.exists('log') or os.stat('log').st_size < 2: time.sleep(0.01)
-            make('log', b'x', os.O_APPEND)
+        try await self.runMember(Self.unsynced + script)
+        try await self.expectAfterPowerLoss(["log": ""])
+    }
+
+    @Test func `a write that is cut short is reverted`() async throws {
+        let script = """
+            import resource; resource.setrlimit(resource.RLIMIT_FSIZE, (3, 3))
+            assert os.pwrite(log, b'bcde', 1) == 2
             """
+        try await self.runMember(Self.unsynced + script)
+        try await self.expectAfterPowerLoss(["log": ""])
+    }
+
+    @Test func `a new mapped file keeps another program's write`() async throws {
+        try await self.runMember(
+            "view = mmap.mmap(make('new', b'n'), 1)",
+            beside: "make('new', b'x', os.O_SYNC)"
         )
-        try await member.value
-        try self.expectAfterPowerLoss(["log": "abx"], untested: ["log"])
+        try await self.expectAfterPowerLoss(["log": "a", "new": "x"], untested: ["new"])
     }
 
     @Test(
@@ -253,6 +320,6 @@ import Testing
             os.chdir(volume); make('late', b'l')
             """
         try await self.runMember(script)
-        try self.expectAfterPowerLoss(["log": "", "synced": "s", "mapped": "m"])
+        try await self.expectAfterPowerLoss(["log": "", "synced": "s", "mapped": "m"])
     }
 }

@@ -45,7 +45,7 @@ import Testing
         disk.cutPower(seed: seed)
         child.signal(SIGKILL)
         _ = await child.wait()
-        disk.processEnded()
+        await disk.processEnded()
         var files: [String: String] = [:]
         for name in try Files.list(scratch.path) {
             let path = "\(scratch.path)/\(name)"
@@ -106,7 +106,7 @@ import Testing
         try await run("make('log', b'data'); sync_directory()", in: "one", on: disk)
         try await run(script, in: "other", on: isMember ? other : nil)
         disk.cutPower(seed: 1)
-        disk.processEnded()
+        await disk.processEnded()
         #expect(try Files.readText("\(scratch.path)/data/one/log") == (isKept ? "data" : ""))
         #expect(disk.untestedFiles.isEmpty != isKept)
     }
@@ -216,16 +216,17 @@ import Testing
             """
         let result = try await self.files(after: Self.unsynced + script, seed: 1)
         #expect(result.files == ["log": log, "other": other])
-        // Older kernels report a copy as several changes, so the lab cannot rule out another writer.
-        let isCopy = call.contains("sendfile") || call.contains("copy_file_range")
-        let mayBeNamed: Set = isCopy && !TestMachine.hasKernel(atLeast: 6, 12) ? ["log"] : []
-        #expect(mayBeNamed.isSuperset(of: result.untested))
+        #expect(result.untested.isEmpty)
         withExtendedLifetime(outside) {}
     }
 
     @Test(arguments: [
         ("view = mmap.mmap(log, 1); view[:] = b'b'; view.flush(); view.close()", "b"),
-        ("os.fsync(log); libc.mprotect(shared(log, mmap.PROT_READ), 1, mmap.PROT_WRITE)", "a"),
+        (
+            "view = shared(log, mmap.PROT_READ); libc.mprotect(view, 1, 3); ctypes.memmove(view, b'b', 1)",
+            "b"
+        ),
+        ("source, sink = os.pipe(); os.write(sink, b'b'); os.splice(source, log, 1)", "ab"),
         ("submit(log, opcode=3); os.write(log, b'b')", "ab"),
     ])
     func `a file that the lab cannot follow is kept and named`(
@@ -323,7 +324,7 @@ import Testing
         let timed =
             "start = time.monotonic(); sync_directory(); sys.exit(time.monotonic() - start < 0.2)"
         #expect(try await self.start(timed, on: disk, in: scratch).wait() == .exited(0))
-        disk.processEnded()
+        await disk.processEnded()
         disk.set(nil, for: 1)
         disk.set(.slow(nil), for: 2)
         let child = try await self.start("sync_directory()", on: disk, in: scratch)

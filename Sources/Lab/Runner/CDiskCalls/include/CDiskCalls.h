@@ -1,6 +1,7 @@
 // Interception of a process's file system calls through seccomp user notification (seccomp_unotify(2)).
 #pragma once
 
+#include <linux/falloc.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
@@ -18,6 +19,7 @@ enum __attribute__((enum_extensibility(closed))) tern_disk_action {
     TERN_DISK_SET_UP_IO_URING,
     TERN_DISK_ALLOCATE,
     TERN_DISK_TRUNCATE,
+    TERN_DISK_TRUNCATE_PATH,
     TERN_DISK_OPEN,
     TERN_DISK_MAKE_DIRECTORY,
     TERN_DISK_RENAME,
@@ -38,12 +40,16 @@ struct tern_disk_call {
     int32_t descriptor;
     /// -1 for the descriptor's position.
     int64_t offset;
-    /// The memory that is synced, or the array of AIO requests.
+    /// The memory that is written or synced, or the array of buffers or AIO requests.
     uint64_t address;
-    /// The bytes that are written or synced, the size after a truncation, the least size after an allocation,
-    /// or the number of AIO requests.
+    /// The length of the array of buffers; 0 if a write has no array.
+    int32_t buffer_count;
+    /// The descriptor that a copy reads, and its offset or -1.
+    int32_t source;
+    int64_t source_offset;
+    /// The bytes that are written, synced or allocated, the size after a truncation, or the number of AIO requests.
     int64_t length;
-    /// The flags of an open or a rename, the protection of a mapping, or the open flags that a write adds.
+    /// The flags of an open, a rename or an allocation, the protection of a mapping, or the open flags that a write adds.
     int32_t flags;
     /// The open flags that a write ignores.
     int32_t ignored_flags;
@@ -82,8 +88,14 @@ bool tern_disk_aio_descriptor(struct tern_disk_call call, int64_t index, int32_t
 /// False if a thread has ended, or waits in a call that changes no file.
 bool tern_disk_may_be_writing(int32_t thread);
 
-/// False if no process has a file open or mapped for writing.
-bool tern_disk_may_have_writers(const char *path);
+/// The checksum of bytes at an offset of a file. Those of adjacent bytes add up, and that of zeros is 0.
+uint64_t tern_disk_checksum(const uint8_t *bytes, long count, long offset);
+
+/// The first offset from this one on that may be outside a hole; LONG_MAX if there is none.
+long tern_disk_next_data(int descriptor, long offset);
+
+/// Whether a thread is known to have an RLIMIT_FSIZE.
+bool tern_disk_has_size_limit(int32_t thread);
 
 /// Whether open flags include O_DIRECT, which Swift does not import.
 bool tern_disk_is_direct(int32_t flags);
@@ -99,6 +111,9 @@ void tern_disk_continue(int listener, uint64_t id);
 
 /// Ends a call without performing it: with an errno, or successfully if that is 0.
 void tern_disk_answer(int listener, uint64_t id, int error);
+
+/// Ends a call successfully with a result, without performing it.
+void tern_disk_return(int listener, uint64_t id, long result);
 
 /// Whether the caller still waits for an answer.
 bool tern_disk_is_waiting(int listener, uint64_t id);

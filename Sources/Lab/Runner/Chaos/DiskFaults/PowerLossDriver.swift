@@ -40,6 +40,9 @@ actor PowerLossDriver: FaultDriver {
         try killing.get()
     }
 
+    /// The disks read all their files after the kill, which takes seconds if these are large.
+    func effectiveStart() async -> Int64? { self.losses.values.map(\.time).max() }
+
     /// A machine without power sends no FIN or RST, so the links are cut until a member is back.
     private func silencePeerLinks(_ fault: ActiveFault) async throws {
         let members = fault.action.members

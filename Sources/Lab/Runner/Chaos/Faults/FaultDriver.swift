@@ -16,6 +16,9 @@ package protocol FaultDriver: Sendable {
     /// Injects the fault. If this throws, `undo` follows.
     func apply(_ fault: ActiveFault) async throws
 
+    /// The time at which the fault took effect, if `apply` had more work to do after that.
+    func effectiveStart() async -> Int64?
+
     /// Observes the cluster: it works before the fault, is affected during it, and works again after it.
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult]
 
@@ -37,6 +40,8 @@ extension FaultDriver {
     package func widen(_ action: FaultAction) async -> FaultAction { action }
 
     package func note(_ origin: FaultOrigin) async {}
+
+    package func effectiveStart() async -> Int64? { nil }
 
     package func review(_ fault: ActiveFault) async -> [ProbeResult] { [] }
 }

@@ -164,7 +164,9 @@ package actor FaultInjector {
         if let fault = self.fault(id), !self.sabotaged.contains(fault.record.fault.kind) {
             try await fault.driver.apply(fault)
         }
-        self.update(id) { $0.record.effectiveStart = MonotonicClock.now() }
+        let applied = MonotonicClock.now()
+        let start = await self.fault(id)?.driver.effectiveStart() ?? applied
+        self.update(id) { $0.record.effectiveStart = start }
         self.scheduleEnd(id)
         await self.probe(id, .during)
         self.update(id) { $0.isProbed = true }

@@ -286,7 +286,7 @@ extension ProcessLauncher {
         self.members[name]?.watching = Task {
             let exit = await child.wait()
             await self.endDescendants(of: name, child, tree)
-            managed.storage?.disk.processEnded()
+            await managed.storage?.disk.processEnded()
             if let output { await self.drain(name, output) }
             self.ended(name, child, exit)
         }
