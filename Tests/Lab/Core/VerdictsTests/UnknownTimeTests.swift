@@ -107,6 +107,62 @@ import Verdicts
         #expect(try self.results(run, .writeOutage, 1_000) == [status])
     }
 
+    @Test(arguments: [
+        (true, false, RunStatus.violated), (false, false, .inconclusive), (false, true, .violated),
+    ])
+    func `an outage without an end is uncertain while a running member gets no request`(
+        isLeaderAsked: Bool,
+        isLeaderDown: Bool,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { time, member in
+            guard member == 1 else { return .error("not leader") }
+            if time >= 17_300, !isLeaderAsked { return .unsent }
+            return time >= 17_000 ? .error("busy") : .write(term: 0)
+        }
+        run.history.header = [.init("system", "toy")]
+        if isLeaderDown {
+            run.event("member", [("member", "n1"), ("state", "exited")], at: 17_300)
+        }
+        #expect(try self.results(run, .writeOutage, 1_000) == [status])
+    }
+
+    @Test func `a removed member puts no outage in doubt`() throws {
+        var run = TimedRun { time, member in
+            if member == 3, time >= 5_000 { return .unsent }
+            return time >= 17_000 ? .error("busy") : .write()
+        }
+        for (time, names) in [(0, ["n1", "n2", "n3"]), (5_000, ["n1", "n2"])] {
+            let entries = names.map {
+                RosterEvent.Entry(member: $0, isLearner: false, kind: "etcd", version: "")
+            }
+            run.history.events.append(
+                RosterEvent(entries: entries).event(at: Int64(time) * Self.millisecond)
+            )
+        }
+        #expect(try self.results(run, .writeOutage, 1_000) == [.violated])
+    }
+
+    @Test(arguments: [(false, RunStatus.inconclusive), (true, .violated)])
+    func `a long time without requests may divide an outage, unless the member was down`(
+        isDown: Bool,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { time, member in
+            guard member == 1 else { return .error("not leader") }
+            if (6_000..<8_000).contains(time) { return .unsent }
+            return (2_000..<12_000).contains(time) ? .error("busy") : .write(term: 0)
+        }
+        run.history.header = [.init("system", "toy")]
+        if isDown {
+            run.event("member", [("member", "n1"), ("state", "exited")], at: 6_000)
+            run.event("member", [("member", "n1"), ("state", "running")], at: 8_000)
+        }
+        #expect(
+            try self.results(run, .writeOutage, 3_000, 5_000, 9_000) == [.violated, status, status]
+        )
+    }
+
     @Test func `the last burst of a steady latency is no outage`() {
         var run = TimedRun { time, _ in
             guard time < 10_020 else { return .write(term: 0) }

@@ -64,12 +64,17 @@ struct LoadRequests: Sendable {
             waits[operation.member, default: []].append(self.wait(of: operation))
         }
         for (member, times) in waits {
-            let name = member < 0 ? "" : self.history.members[Int(member)]
-            let stopped = self.timeline.spans(of: name)
-                .filter { $0.state == .down || $0.state == .paused }.map(\.time)
-            waits[member] = times.merged.flatMap(stopped.gaps)
+            waits[member] = times.merged.flatMap(self.runningTimes(of: member).parts)
         }
         return waits
+    }
+
+    /// The times in which a member belonged to the cluster, and was not known to be down or paused.
+    func runningTimes(of member: Int16) -> [Range<Int64>] {
+        let name = member < 0 ? "" : self.history.members[Int(member)]
+        let spans = self.timeline.spans(of: name)
+        guard !spans.isEmpty else { return [0..<Int64.max] }
+        return spans.filter { $0.state != .down && $0.state != .paused }.map(\.time).merged
     }
 
     /// Whether a request timed out, or got an error other than an answer.

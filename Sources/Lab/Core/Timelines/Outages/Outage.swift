@@ -13,6 +13,8 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var unknown: [Range<Int64>] = []
     /// Those of them that are so long that there may have been two outages.
     var breaks: [Range<Int64>] = []
+    /// The times without a request that are as long.
+    var untriedBreaks: [Range<Int64>] = []
     /// The unknown time in which some keys were served, in nanoseconds; see `PartialOutages`.
     package var partialLength: Int64 = 0
     package var fault: Int?
@@ -25,14 +27,20 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var withoutQuorum: Int64 { self.gap - self.length }
 
     package var uncertainty: Int64 {
-        let known = self.counted.flatMap(self.unknown.gaps)
-        let longest = self.breaks.gaps(in: self.time).map { known.parts(of: $0).length }.max() ?? 0
-        return self.error + self.length - longest
+        let ifUndivided = self.longestKnown(between: self.breaks) - self.error
+        let allBreaks = (self.breaks + self.untriedBreaks).merged
+        let ifDivided = self.longestKnown(between: allBreaks) - History.canaryInterval
+        return self.length - min(ifUndivided, ifDivided)
     }
 
     package var lowerEnd: Int64? {
-        let excess = self.uncertainty - self.error
-        return excess > 0 ? self.length - excess : nil
+        let longest = self.longestKnown(between: self.breaks)
+        return longest < self.length ? longest : nil
+    }
+
+    private func longestKnown(between breaks: [Range<Int64>]) -> Int64 {
+        let known = self.counted.flatMap(self.unknown.gaps)
+        return breaks.gaps(in: self.time).map { known.parts(of: $0).length }.max() ?? 0
     }
 
     /// The figure of a period with requests and no outage.

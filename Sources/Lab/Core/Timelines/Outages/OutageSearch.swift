@@ -39,7 +39,7 @@ struct OutageSearch {
     private let possiblyTried: [Range<Int64>]
     /// The times in which the lab kept all attempts from a member.
     private let unknown: [Range<Int64>]
-    private let timeout: Int64
+    private let requests: LoadRequests
     /// The time until which every member had a request to answer.
     private let end: Int64
     /// A gap above the run's limit is ordinary only if the cluster's usual latency explains it.
@@ -79,7 +79,7 @@ struct OutageSearch {
             requests.labWaits.flatMap { member, waits in
                 waits.flatMap(byMember[member, default: []].map(\.time).merged.gaps)
             }.filter { $0.count > LoadRequests.ordinaryPauseMax }.merged
-        self.timeout = requests.timeout
+        self.requests = requests
         self.acknowledged = self.attempts.filter(\.isAcknowledged)
         self.tried = self.attempts.map(\.time).merged
         self.triedByMember = byMember.mapValues { $0.map(\.time).merged }
@@ -174,26 +174,38 @@ struct OutageSearch {
     /// The parts of an outage in which the store may have served, because the lab did not ask it.
     ///
     /// Failures at other members, such as a dead one, say nothing about the member that ended it.
+    /// If none did, or while that member did not run, any running member might have served.
     private func untried(in time: Range<Int64>, endedBy member: Int16?) -> [Range<Int64>] {
-        let idle = self.tried.gaps(in: time)
-        guard let member, let own = self.triedByMember[member], let first = own.first else {
-            return idle
+        let own = member.map { self.untried(in: time, at: $0) } ?? []
+        let withoutMember =
+            member.map { self.requests.runningTimes(of: $0).gaps(in: time) } ?? [time]
+        let others = withoutMember.flatMap { part in
+            self.triedByMember.keys.sorted().flatMap { self.untried(in: part, at: $0) }
         }
+        return self.tried.gaps(in: time) + own + others
+    }
+
+    private func untried(in time: Range<Int64>, at member: Int16) -> [Range<Int64>] {
+        guard let own = self.triedByMember[member], let first = own.first else { return [] }
         // It may have joined during the outage.
-        return idle + own.gaps(in: time.clamped(to: first.lowerBound..<Int64.max))
+        let unasked = own.gaps(in: time.clamped(to: first.lowerBound..<Int64.max))
+        return unasked.flatMap(self.requests.runningTimes(of: member).parts)
     }
 
     private func outage(_ time: Range<Int64>, endedBy member: Int16?) -> Outage {
         let unknown = self.unknown.parts(of: time)
         let untried = self.untried(in: time, endedBy: member).flatMap(unknown.gaps)
+        // Any request that hangs hides the store for one timeout.
+        let timeout = self.requests.timeout
+        let long = untried.filter { self.quorum($0).length > timeout }
         return Outage(
             time: time,
             isClosed: member != nil,
             counted: self.quorum(time),
             untried: untried.map { self.quorum($0).length }.max() ?? 0,
             unknown: unknown,
-            // Any request that hangs hides the store for one timeout.
-            breaks: unknown.filter { $0.count > self.timeout }
+            breaks: unknown.filter { $0.count > timeout },
+            untriedBreaks: long.merged
         )
     }
 
