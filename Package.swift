@@ -20,7 +20,7 @@ let strict: [SwiftSetting] = [
 /// Deterministic targets also have to acknowledge every unsafe expression (SE-0458).
 let pure = strict + [.strictMemorySafety()]
 
-/// For code that handles commands and configuration, but no request or packet: optimising it only slows the build.
+/// For tests, and for code that handles no request or packet: optimising them only slows the build.
 let withoutOptimisation = strict + [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 let nio: [Target.Dependency] = [
@@ -82,7 +82,7 @@ func tests(
         dependencies: dependencies + ["TestSupport"],
         path: "Tests/\(path)",
         exclude: exclude,
-        swiftSettings: strict
+        swiftSettings: withoutOptimisation
     )
 }
 
@@ -469,7 +469,7 @@ let package = Package(
                 "X509Support",
             ] + nio,
             path: "Tools/Fuzz",
-            swiftSettings: strict
+            swiftSettings: withoutOptimisation
         ),
 
         .executableTarget(
@@ -489,7 +489,7 @@ let package = Package(
             name: "EtcdAPISupport",
             dependencies: ["Basics", "EtcdAPI"],
             path: "Tests/Shared/EtcdAPISupport",
-            swiftSettings: strict
+            swiftSettings: withoutOptimisation
         ),
         .target(
             name: "MVCCSupport",
@@ -501,13 +501,13 @@ let package = Package(
             name: "TestSupport",
             dependencies: ["LabPlatform", "Platform"],
             path: "Tests/Support",
-            swiftSettings: strict
+            swiftSettings: withoutOptimisation
         ),
         .target(
             name: "X509Support",
             dependencies: ["COpenSSL"],
             path: "Tests/Shared/X509Support",
-            swiftSettings: strict
+            swiftSettings: withoutOptimisation
         ),
         tests("Shared/BasicsTests", ["Basics", "YAMLChecks", yams]),
         tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),

@@ -9,8 +9,6 @@ PROCESS_TARGETS = ["ternTests", "RunsTests", "EtcdServerTests", "ConformanceTest
                    "SupervisionTests", "LaunchersTests", "PlatformTests", "LabPlatformTests", "ReportsTests"]
 # The targets with whole runs of the lab, in which a suite takes up to minutes.
 LAB_TARGETS = {"ternTests", "RunsTests"}
-# Their quick tests always start the debug programs, because only those check for overlapping access to memory.
-DEBUG_SUITES = {"RunsTests.RunRealTests", "RunsTests.RunProgramTests", "RunsTests.SystemTests", "ternTests.BoardTests"}
 # Larger batches start fewer processes and shared clusters; smaller ones are spread more evenly.
 BATCH_TESTS_MAX = 25
 LAB_BATCH_TESTS_MAX = 4
@@ -21,8 +19,6 @@ class Batch:
     """The IDs of some tests of one target."""
 
     tests: list[str]
-    # The folder of the programs that they start; None for those beside the test program.
-    programs: str | None = None
 
     @property
     def target(self) -> str:
@@ -43,7 +39,7 @@ def suite_of(test: str) -> str:
     return str(re.findall(r"(?:`[^`]*`|[^/`])+", test)[0])
 
 
-def divide(tests: set[str], programs: str | None = None) -> list[Batch]:
+def divide(tests: set[str]) -> list[Batch]:
     """Batches of whole suites."""
     suites: dict[str, list[str]] = {}
     for test in sorted(tests):
@@ -54,7 +50,7 @@ def divide(tests: set[str], programs: str | None = None) -> list[Batch]:
         if batches and batches[-1].target == target_of(suite) and len(batches[-1].tests + own) <= limit:
             batches[-1].tests += own
         else:
-            batches.append(Batch(own, programs))
+            batches.append(Batch(own))
     return batches
 
 

@@ -46,7 +46,7 @@ class Runner:
             report("tests: cannot create a network namespace; running one batch at a time")
             jobs = 1
         self.run_together(batches, jobs, is_repetition=False)
-        repetitions = [Batch([test], result.batch.programs) for result in self.results for test in result.late_tests()]
+        repetitions = [Batch([test]) for result in self.results for test in result.late_tests()]
         self.run_together(repetitions, jobs=1, is_repetition=True)
 
     def run_together(self, batches: list[Batch], jobs: int, is_repetition: bool) -> None:
@@ -79,13 +79,12 @@ class Runner:
             if suite_of(test) in suites and test not in batch.tests:
                 selection += ["--skip", f"^{re.escape(test)}"]
         priority = ["nice", "-n", "19"] if is_background else []
-        environment = os.environ | ({"TERN_PROGRAMS": batch.programs} if batch.programs else {})
         # A pipe would stay open as long as any process that a test leaves behind.
         with (tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as log,
               tempfile.NamedTemporaryFile("r", encoding="utf-8", errors="replace") as events):
             command = [*priority, *self.isolation, *self.command, "--no-parallel", *selection,
                        "--event-stream-version", "6.3", "--event-stream-output-path", events.name]
-            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
             exceeded_limit = limits.wait(process, events.name, self.timeout)
             log.seek(0)
             return Result(batch, process.returncode, log.read(), events.read(), is_repetition, exceeded_limit)
