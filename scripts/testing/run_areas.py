@@ -19,7 +19,7 @@ def parser() -> Parser:
                     description="Without an area, runs the lint and all tests except those in Tests/slow.txt.",
                     epilog=f"areas: {', '.join(areas.folders())}")
     result.add_argument("areas", nargs="*", metavar="AREA", help="an area's name, or a path in it from the repository's root")
-    result.add_argument("--all", action="store_true", help="add the slow tests, the fuzzer and the release build, as CI does")
+    result.add_argument("--all", action="store_true", help="add the slow tests and the fuzzer, and build in release, as CI does")
     result.add_argument("--filter", default="", metavar="REGEX", help="run only the area's tests whose SUITE/TEST matches")
     result.add_argument("--quick", action="store_true", help="leave out the area's slow tests")
     return result

@@ -41,6 +41,7 @@ package final class MemberDisk: Sendable {
         var firstPoweredProcess = 0
         /// The seed of a power loss that has begun; no call proceeds from then on.
         var outage: UInt64?
+        var isReverting = false
         var lastLoss: Result<PowerLoss, PlatformError>?
 
         /// A sync that has begun completes after a kill, but not after a power loss.
@@ -97,8 +98,8 @@ package final class MemberDisk: Sendable {
     /// `processEnded` must follow its end.
     package func start(_ plan: ProcessPlan, directories: [String]) async throws -> ChildProcess {
         let locator = FileLocator(directories: directories.map(Files.canonical))
-        let wasSynced = self.outsideSyncs?.takeMarkers(of: locator.directories) ?? false
         self.state.withLock { $0.directories = locator.directories }
+        let wasSynced = self.takeOutsideSyncs()
         if self.interception == .writes {
             await self.withChangesOnThread {
                 $0.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
@@ -172,21 +173,27 @@ package final class MemberDisk: Sendable {
 
     /// Completes a power loss; after any other end, the changes stay unsynced in the page cache.
     package func processEnded() async {
+        let wasSyncedOutside = self.takeOutsideSyncs()
         let seed = self.state.withLock { state in
-            let wasSyncedOutside = self.outsideSyncs?.takeMarkers(of: state.directories) ?? false
             if wasSyncedOutside { state.changes.keepAllUntested() }
             state.changes.endProcess()
             state.process += 1
             state.trap.take()?.disarm()
-            if state.outage != nil { state.firstPoweredProcess = state.process }
+            state.isReverting = state.outage != nil
+            if state.isReverting { state.firstPoweredProcess = state.process }
             return state.outage.take()
         }
         guard let seed else { return }
         let outcome = await self.withChangesOnThread { changes in
+            let time = MonotonicClock.now()
+            changes.keepFilesWithUnseenChanges()
+            // That may have taken seconds.
+            if self.takeOutsideSyncs() { changes.keepAllUntested() }
             var random = SeededRandom(seed: seed)
-            return Result { () throws(PlatformError) in try changes.lose(by: &random) }
+            return Result { () throws(PlatformError) in try changes.lose(at: time, by: &random) }
         }
         self.state.withLock { state in
+            state.isReverting = false
             state.lastLoss = outcome.map(\.loss)
             switch outcome {
             case .success(let result): state.untestedFiles = result.untested
@@ -194,6 +201,14 @@ package final class MemberDisk: Sendable {
             }
         }
     }
+
+    /// Whether another program has synced the files since the last call.
+    private func takeOutsideSyncs() -> Bool {
+        self.outsideSyncs?.takeMarkers(of: self.state.withLock { $0.directories }) ?? false
+    }
+
+    /// Whether `processEnded` is working on a power loss.
+    package var isReverting: Bool { self.state.withLock { $0.isReverting } }
 
     /// Sets a condition under a fault's number, or ends it with nil.
     ///

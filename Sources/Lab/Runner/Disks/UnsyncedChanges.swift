@@ -8,7 +8,7 @@ package struct PowerLoss: Hashable, Sendable, CustomStringConvertible {
     /// Whether a random part of the unsynced changes was kept.
     package var isTorn: Bool
     /// When the process had ended, and the lab began to revert its changes.
-    package let time = MonotonicClock.now()
+    package var time: Int64
     package var bytes = 0
     /// The reverted creations, renames and deletions.
     package var entries = 0
@@ -165,6 +165,7 @@ struct UnsyncedChanges {
     private mutating func noteWrite(_ call: tern_disk_call, to handle: DiskCall.File) -> Int? {
         guard let id = FileID(of: handle) else { return nil }
         guard let write = FileWrite(call, to: handle) else {
+            self.keepUntested(id)
             self.expected.markSuspect(id)
             return nil
         }
@@ -284,8 +285,8 @@ struct UnsyncedChanges {
         }
     }
 
-    /// Compares all files with the calls that were seen, and keeps those that differ.
-    private mutating func keepFilesWithUnseenChanges() {
+    /// Compares all files with the calls that were seen, after `endProcess`, and keeps those that differ.
+    mutating func keepFilesWithUnseenChanges() {
         let paths = self.reachableFiles(in: DirectoryListing(of: self.directories))
         // The files to revert come last, because another program may still be writing.
         let ordered = paths.sorted { !self.contains($0.key) && self.contains($1.key) }
@@ -302,27 +303,28 @@ struct UnsyncedChanges {
         if removed.contains(where: self.untested.contains) { self.entries.commitAll() }
     }
 
-    /// Reverts all changes or a random part of them, after `endProcess`, and takes the result as durable.
+    /// Reverts all changes or a random part of them, and takes the result as durable.
     ///
-    /// It also returns the paths of the files in which it may have kept unsynced data.
+    /// It follows `keepFilesWithUnseenChanges`, and also returns the paths of the files in which it may have kept unsynced data.
     mutating func lose(
+        at time: Int64,
         by random: inout SeededRandom
     ) throws(PlatformError) -> (loss: PowerLoss, untested: [String]) {
-        var loss = PowerLoss(isTorn: random.chance(0.5))
-        self.keepFilesWithUnseenChanges()
+        var loss = PowerLoss(isTorn: random.chance(0.5), time: time)
         // Contents come first, because a deleted file is restored from its content.
-        for (id, changes) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {
+        for (_, changes) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {
             loss.bytes += try changes.lose(isTorn: loss.isTorn, by: &random)
-            self.expected.accept(id, at: changes.file.handle)
         }
         let count = self.entries.count
         loss.entries = try self.entries.lose(last: loss.isTorn ? random.below(count + 1) : count)
+        for (id, changes) in self.files { self.expected.accept(id, at: changes.file.handle) }
         let listing = DirectoryListing(of: self.directories)
         let untested = listing.files.filter { self.untested.contains($0.value.id) }.keys.sorted()
         for (path, file) in listing.files where !self.expected.contains(file.id) {
             self.expected.accept(file.id, at: path)
         }
         self.commitAll()
+        self.untested = UntestedFiles()
         self.listingAtExit = listing
         return (loss, untested)
     }

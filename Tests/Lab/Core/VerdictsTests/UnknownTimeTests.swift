@@ -163,6 +163,30 @@ import Verdicts
         )
     }
 
+    @Test(arguments: [(Int64(7_900), RunStatus.inconclusive), (9_000, .violated)])
+    func `the time to revert files counts against no outage that waits for the member`(
+        restart: Int64,
+        status: RunStatus
+    ) throws {
+        var run = self.system(failing: 2_000..<8_000)
+        let loss = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "power-loss n1"),
+            resolved: ["n1"],
+            requestedStart: 2_000 * Self.millisecond,
+            requestedEnd: restart * Self.millisecond,
+            effectiveStart: 2_000 * Self.millisecond
+        )
+        run.history.events += loss.events
+        let states = [
+            ("killed", 2_000), ("exited", 6_000), ("started", restart), ("ready", restart + 50),
+        ]
+        for (state, time) in states {
+            run.event("member", [("member", "n1"), ("state", state)], at: time)
+        }
+        #expect(try self.results(run, .writeOutage, 1_000, 5_000) == [.violated, status])
+    }
+
     @Test func `the last burst of a steady latency is no outage`() {
         var run = TimedRun { time, _ in
             guard time < 10_020 else { return .write(term: 0) }

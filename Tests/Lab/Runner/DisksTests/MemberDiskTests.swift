@@ -227,6 +227,10 @@ import Testing
             "b"
         ),
         ("source, sink = os.pipe(); os.write(sink, b'b'); os.splice(source, log, 1)", "ab"),
+        (
+            "source, sink = os.pipe(); os.write(sink, b'a'); os.splice(source, make('log', flags=os.O_DSYNC), 1)",
+            "a"
+        ),
         ("submit(log, opcode=3); os.write(log, b'b')", "ab"),
     ])
     func `a file that the lab cannot follow is kept and named`(

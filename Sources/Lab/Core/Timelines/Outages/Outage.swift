@@ -9,12 +9,12 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var counted: [Range<Int64>] = []
     /// The longest known, counted time in which the store may have served, but had no request.
     var untried: Int64 = 0
-    /// The parts in which the lab was starting a member's clients, or some keys were served.
+    /// The parts in which the lab was starting a member's clients or sent it nothing, or some keys were served.
     package var unknown: [Range<Int64>] = []
     /// Those of them that are so long that there may have been two outages.
     var breaks: [Range<Int64>] = []
-    /// The times without a request that are as long.
-    var untriedBreaks: [Range<Int64>] = []
+    /// The breaks in which a member that may have served had no request.
+    var unasked: [Range<Int64>] = []
     /// The unknown time in which some keys were served, in nanoseconds; see `PartialOutages`.
     package var partialLength: Int64 = 0
     package var fault: Int?
@@ -23,24 +23,19 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var gap: Int64 { Int64(self.time.count) }
     /// Even the canary notices the end of an outage only with its next request.
     package var error: Int64 { max(self.untried, History.canaryInterval) }
+    package var unaskedLength: Int64 { self.unasked.parts(of: self.time).length }
     package var isPartial: Bool { self.partialLength > 0 }
     package var withoutQuorum: Int64 { self.gap - self.length }
 
     package var uncertainty: Int64 {
-        let ifUndivided = self.longestKnown(between: self.breaks) - self.error
-        let allBreaks = (self.breaks + self.untriedBreaks).merged
-        let ifDivided = self.longestKnown(between: allBreaks) - History.canaryInterval
-        return self.length - min(ifUndivided, ifDivided)
+        let known = self.counted.flatMap(self.unknown.gaps)
+        let longest = self.breaks.gaps(in: self.time).map { known.parts(of: $0).length }.max() ?? 0
+        return self.error + self.length - longest
     }
 
     package var lowerEnd: Int64? {
-        let longest = self.longestKnown(between: self.breaks)
-        return longest < self.length ? longest : nil
-    }
-
-    private func longestKnown(between breaks: [Range<Int64>]) -> Int64 {
-        let known = self.counted.flatMap(self.unknown.gaps)
-        return breaks.gaps(in: self.time).map { known.parts(of: $0).length }.max() ?? 0
+        let excess = self.uncertainty - self.error
+        return excess > 0 ? self.length - excess : nil
     }
 
     /// The figure of a period with requests and no outage.

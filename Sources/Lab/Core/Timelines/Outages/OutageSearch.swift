@@ -197,15 +197,15 @@ struct OutageSearch {
         let untried = self.untried(in: time, endedBy: member).flatMap(unknown.gaps)
         // Any request that hangs hides the store for one timeout.
         let timeout = self.requests.timeout
-        let long = untried.filter { self.quorum($0).length > timeout }
+        let unasked = untried.filter { self.quorum($0).length > timeout }.merged
         return Outage(
             time: time,
             isClosed: member != nil,
             counted: self.quorum(time),
-            untried: untried.map { self.quorum($0).length }.max() ?? 0,
-            unknown: unknown,
-            breaks: unknown.filter { $0.count > timeout },
-            untriedBreaks: long.merged
+            untried: untried.flatMap(unasked.gaps).map { self.quorum($0).length }.max() ?? 0,
+            unknown: (unknown + unasked).merged,
+            breaks: (unknown.filter { $0.count > timeout } + unasked).merged,
+            unasked: unasked
         )
     }
 

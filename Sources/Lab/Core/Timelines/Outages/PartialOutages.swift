@@ -85,7 +85,7 @@ struct PartialOutages {
                 untried: others.map(\.untried).max() ?? 0,
                 unknown: (others.flatMap(\.unknown) + unknown).merged,
                 breaks: (others.flatMap(\.breaks) + unknown).merged,
-                untriedBreaks: others.flatMap(\.untriedBreaks),
+                unasked: others.flatMap(\.unasked),
                 partialLength: others.map(\.partialLength).reduce(unknown.length, +)
             )
             result.outages.replaceSubrange(others.indices, with: [joined])

@@ -99,6 +99,12 @@ package struct TimeLimit: Checker {
             )
         }
         let isClearWithoutDelays = event.length - event.uncertainty > self.limit
+        let reverting = course.timeToRevertFiles(in: event.time)
+        if isClearWithoutDelays, reverting > 0 {
+            return violation.doubted(
+                "The lab kept a member down for \(SpanText.rounded(reverting)) longer, to revert its files."
+            )
+        }
         guard isClearWithoutDelays, let delay = course.lateness.share(of: event.counted) else {
             return violation.doubted("The excess is within the resolution of the measurement.")
         }
@@ -114,6 +120,10 @@ package struct TimeLimit: Checker {
     private static func sentence(onUnknownTimeOf event: any Interruption) -> String {
         guard let outage = event as? Outage else {
             return "The result depends on a time in which it is unknown whether a member led."
+        }
+        guard outage.unaskedLength == 0 else {
+            return
+                "A write outage exceeds its limit only with a time in which a running member got no request."
         }
         return outage.isPartial
             ? "A write outage exceeds its limit only with a time in which some keys were served and others not."

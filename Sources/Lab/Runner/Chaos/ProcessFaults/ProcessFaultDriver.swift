@@ -38,10 +38,10 @@ actor ProcessFaultDriver: FaultDriver {
     }
 
     private func apply(_ fault: ActiveFault, to member: String) async throws {
+        // A stop cancels the restart that the member is waiting for. This call also waits for a start in progress.
+        let isAwaited = try await self.units.absence(of: member) == nil
         let process = try await self.units.invocation(of: member)
         if process == nil, await self.injector.isInstance(member) { return }
-        // A stop cancels the restart that the member is waiting for.
-        let isAwaited = try await self.units.absence(of: member) == nil
         // Before it is done, since what fails halfway must be undone too.
         if process != nil || self.effect == .stop && isAwaited {
             self.processes[member] = process ?? self.processes[member]

@@ -16,7 +16,8 @@ extension ProcessLauncher: Host {
         invocation.localCondition
     }
 
-    package func absence(of member: String) throws -> String? {
+    package func absence(of member: String) async throws -> String? {
+        try await self.settle(member)
         let state = try self.managed(member).state
         return state == .stopped || state == .failed ? state.rawValue : nil
     }

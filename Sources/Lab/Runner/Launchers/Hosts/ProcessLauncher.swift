@@ -202,9 +202,10 @@ package actor ProcessLauncher {
         return managed
     }
 
-    /// Waits until the member is not in the middle of being executed.
+    /// Waits until the member is not in the middle of being executed, or of a power loss.
     func settle(_ name: String) async throws {
         _ = await (try self.managed(name)).launching?.result
+        if self.disk(of: name)?.isReverting == true { await self.members[name]?.watching?.value }
     }
 
     func tell(_ kind: MemberEvent.Kind, _ name: String, detail: String? = nil) {

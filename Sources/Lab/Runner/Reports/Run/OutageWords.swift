@@ -111,9 +111,10 @@ package struct OutageWords {
 
     /// The unknown part of an outage with its cause; nil if there is none.
     static func unknownPart(of outage: Outage) -> String? {
-        let starts = outage.unknownLength - outage.partialLength
+        let starts = outage.unknownLength - outage.partialLength - outage.unaskedLength
         let parts = [
             (outage.partialLength, "for some keys only"), (starts, "while clients started"),
+            (outage.unaskedLength, "while a member got no request"),
         ]
         .filter { length, _ in length > 0 }
         .map { length, cause in "\(SpanText.rounded(length)) \(cause)" }
