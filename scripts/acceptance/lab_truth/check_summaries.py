@@ -11,6 +11,7 @@ from .run import Disagreement, Run
 from .spans import Span
 
 EXIT_CODES = {"holds": 0, "violated": 1, "inconclusive": 2}
+HANGS = {"no-recovery", "no-progress", "unfinished-run"}
 STEPS_OF_QUESTIONS = {"maintenance": ("restart", "replace"), "upgrade": ("upgrade", "downgrade")}
 
 
@@ -77,7 +78,9 @@ def check_output(plan: Plan, folder: pathlib.Path, status: int, runs: list[Run])
     if plan.way == "search":
         # A search has findings beyond violations, and ignores a run whose files it has damaged.
         search = json.loads((folder / "out/set.json").read_text())
-        if search.get("findings") and (expected != "holds" or any(run.truth.events("exit") for run in runs)):
+        # A cluster that only hung leaves the search Inconclusive.
+        symptoms = {finding["symptom"] for finding in search.get("findings") or []}
+        if symptoms - HANGS and (expected != "holds" or any(run.truth.events("exit") for run in runs)):
             expected = "violated"
         if any("faultNotInjected" in run.verdict["undecidedReasons"] for run in runs) and plan.members == 1:
             yield Disagreement("search-draws-impossible-fault", " ".join(runs[0].verdict["undecided"]))
