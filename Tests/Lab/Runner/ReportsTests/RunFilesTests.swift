@@ -72,9 +72,10 @@ import Verdicts
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.sentence.hasPrefix("Holds: 5 of 5 expectations met in 94 operations"))
         // A write in the new term was answered before the poll that found the leader, at 1.466s.
+        // The member that ended the outage got no write in its first 1.133s.
         #expect(
             report.expectations.map(\.observed.description) == [
-                "yes", "0", "1.449s", "1.449s", "yes",
+                "yes", "0", "1.449s", "316 ms to 1.45 s", "yes",
             ]
         )
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")
