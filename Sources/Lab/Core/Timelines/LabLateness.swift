@@ -48,8 +48,13 @@ package struct LabLateness: Sendable {
         let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
         let delays = self.stretches[first...].prefix { $0.time.lowerBound < time.upperBound }
             .filter { $0.longest.length >= length }
-        let lateSeconds = Set(delays.map { $0.time.upperBound / second }).count
-        return time.count > 2 * second && 2 * Int64(lateSeconds) * second > time.count
+        // A delay counts for the second in which it ends, and one more for each second that it lasts.
+        let lateSeconds = delays.map { delay -> Range<Int64> in
+            let part = delay.time.clamped(to: time)
+            let last = part.upperBound / second
+            return last - Int64(part.count) / second..<last + 1
+        }
+        return time.count > 2 * second && lateSeconds.merged.length * second > time.count / 2
     }
 
     /// For how much of some times, apart from each other, the lab was late; nil when it was not.

@@ -17,12 +17,14 @@ package struct LabDelay: Codable, Hashable, Sendable {
     }
 }
 
-/// How late the lab was: of each second in which it was late the longest delay.
+/// The lab's delays: each of at least 100 ms, and otherwise the longest of each second.
 package struct DelayLog: Sendable {
     /// Shorter ones are as good as none: any machine has them all the time.
     package static let lengthMin: Int64 = 10_000_000
+    /// A series of such delays looks like an outage, so one cannot stand for the others.
+    private static let stallMin: Int64 = 100_000_000
     private static let second: Int64 = 1_000_000_000
-    /// A lab that is late in every second for almost three hours forgets the shortest delays.
+    /// Beyond this number it forgets the shortest delays.
     private static let countMax = 10_000
 
     /// What was noted, by time.
@@ -37,13 +39,20 @@ package struct DelayLog: Sendable {
         of place: @autoclosure () -> String
     ) {
         guard length >= Self.lengthMin else { return }
-        if let last = self.delays.last, time - last.time < Self.second {
+        if let last = self.delays.last, Self.keepsOnlyLonger(of: last, length, at: time) {
             guard length > last.length else { return }
             self.delays.removeLast()
         } else if self.delays.count == Self.countMax {
-            let shortest = self.delays.enumerated().min { $0.element.length < $1.element.length }
-            if let shortest { self.delays.remove(at: shortest.offset) }
+            let longest = self.delays.sorted { $0.length > $1.length }.dropLast(Self.countMax / 10)
+            self.delays = longest.sorted { $0.time < $1.time }
         }
         self.delays.append(LabDelay(place: place(), time: time, length: length))
+    }
+
+    private static func keepsOnlyLonger(of last: LabDelay, _ length: Int64, at time: Int64) -> Bool
+    {
+        let areStalls = min(last.length, length) >= self.stallMin
+        // Many requests wait for the same stall, and their delays end together.
+        return time - last.time < (areStalls ? self.lengthMin : self.second)
     }
 }

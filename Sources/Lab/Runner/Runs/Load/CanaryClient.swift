@@ -148,6 +148,7 @@ actor CanaryClient {
     }
 
     /// Runs outside the actor, so that the time of a response does not wait for it.
+    @concurrent
     private static func perform(
         _ begun: RunRecorder.Begun,
         through store: LoadConnection,
