@@ -30,6 +30,10 @@ package struct RunCourse: Sendable {
     package let exits: [UnplannedExit]
     /// Those of the whole load.
     package let failedRequests: FailedRequests
+    /// See `History.startDelays`.
+    package let startDelays: [Range<Int64>]
+    /// The workload's requests during `startDelays`.
+    package let requestsInStartDelays: RequestCount
     /// The final comparison of the members; nil when there was none after the last restore.
     package let agreement: MemberAgreement?
     package let lateness: LabLateness
@@ -121,6 +125,9 @@ package struct RunCourse: Sendable {
         self.failedRequests = index.failures(
             calledIn: History.times.lowerBound..<History.times.upperBound
         )
+        let startDelays = history.startDelays(since: timeline.start(of: .load) ?? 0)
+        self.startDelays = startDelays
+        self.requestsInStartDelays = startDelays.map { index.failures(calledIn: $0).total }.sum
         self.exits = UnplannedExit.all(in: history, faults: faults)
         self.catchUps = CatchUps(history: history, timeline, states)
         self.epochs = Epochs(of: history, faults: faults)

@@ -12,6 +12,7 @@ package struct Caveat: Sendable, Hashable, Codable {
         package static let omittedSteps = Self(rawValue: "omittedSteps")
         package static let idleSteps = Self(rawValue: "idleSteps")
         package static let idleProgram = Self(rawValue: "idleProgram")
+        package static let delayedStart = Self(rawValue: "delayedStart")
         package static let untestedFiles = Self(rawValue: "untestedFiles")
         package static let uncheckedIsolation = Self(rawValue: "uncheckedIsolation")
         package static let uncheckedFailover = Self(rawValue: "uncheckedFailover")
@@ -52,12 +53,25 @@ extension Judgement {
                 Caveat(kind: .untestedFiles, sentence: $0)
             },
             self.idleProgram,
+            self.delayedStart,
             lacksTransactions ? .uncheckedIsolation : nil,
         ].compactMap(\.self)
     }
 
     /// The caveats that the account of the faults does not include.
     var caveatSentences: [String] { self.caveats.filter { $0.kind != .idleSteps }.map(\.sentence) }
+
+    /// Nil unless the delays of the members' starts are long enough to distort the figures.
+    package var delayedStart: Caveat? {
+        let length = self.course.startDelays.length
+        guard length > LabDelay.lengthMax else { return nil }
+        return Caveat(
+            kind: .delayedStart,
+            sentence:
+                "The lab took \(SpanText.rounded(length)) to read the members' files before it started them,"
+                + " which can add to the times and the failed requests."
+        )
+    }
 
     /// A lock that stays blocked for ever never has two holders.
     private var idleProgram: Caveat? {

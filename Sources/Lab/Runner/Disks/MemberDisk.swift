@@ -41,7 +41,8 @@ package final class MemberDisk: Sendable {
         var firstPoweredProcess = 0
         /// The seed of a power loss that has begun; no call proceeds from then on.
         var outage: UInt64?
-        var isReverting = false
+        var isLosingPower = false
+        var readTime: Int64?
         var lastLoss: Result<PowerLoss, PlatformError>?
 
         /// A sync that has begun completes after a kill, but not after a power loss.
@@ -100,6 +101,7 @@ package final class MemberDisk: Sendable {
         let locator = FileLocator(directories: directories.map(Files.canonical))
         self.state.withLock { $0.directories = locator.directories }
         let wasSynced = self.takeOutsideSyncs()
+        self.state.withLock { $0.readTime = nil }
         if self.interception == .writes {
             await self.withChangesOnThread {
                 $0.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
@@ -126,6 +128,9 @@ package final class MemberDisk: Sendable {
         return child
     }
 
+    /// The time for which the last `start` or `processEnded` read files, in nanoseconds; nil if it did not.
+    package var readTime: Int64? { self.state.withLock { $0.readTime } }
+
     /// Reads whole files between two processes, without holding up the supervisor or its questions to the disk.
     private func withChangesOnThread<Value: Sendable>(
         _ body: @escaping @Sendable (inout UnsyncedChanges) -> Value
@@ -133,8 +138,12 @@ package final class MemberDisk: Sendable {
         await withCheckedContinuation { continuation in
             DetachedThread.start {
                 var changes = self.state.withLock { $0.changes }
+                let start = MonotonicClock.now()
                 let value = body(&changes)
-                self.state.withLock { $0.changes = changes }
+                self.state.withLock { state in
+                    state.changes = changes
+                    state.readTime = MonotonicClock.now() - start
+                }
                 continuation.resume(returning: value)
             }
         }
@@ -179,8 +188,8 @@ package final class MemberDisk: Sendable {
             state.changes.endProcess()
             state.process += 1
             state.trap.take()?.disarm()
-            state.isReverting = state.outage != nil
-            if state.isReverting { state.firstPoweredProcess = state.process }
+            state.readTime = nil
+            if state.outage != nil { state.firstPoweredProcess = state.process }
             return state.outage.take()
         }
         guard let seed else { return }
@@ -193,7 +202,6 @@ package final class MemberDisk: Sendable {
             return Result { () throws(PlatformError) in try changes.lose(at: time, by: &random) }
         }
         self.state.withLock { state in
-            state.isReverting = false
             state.lastLoss = outcome.map(\.loss)
             switch outcome {
             case .success(let result): state.untestedFiles = result.untested
@@ -207,8 +215,8 @@ package final class MemberDisk: Sendable {
         self.outsideSyncs?.takeMarkers(of: self.state.withLock { $0.directories }) ?? false
     }
 
-    /// Whether `processEnded` is working on a power loss.
-    package var isReverting: Bool { self.state.withLock { $0.isReverting } }
+    /// True from `cutPower` until `takePowerLoss`.
+    package var isLosingPower: Bool { self.state.withLock { $0.isLosingPower } }
 
     /// Sets a condition under a fault's number, or ends it with nil.
     ///
@@ -239,6 +247,7 @@ package final class MemberDisk: Sendable {
     package func cutPower(seed: UInt64) {
         self.state.withLock { state in
             state.outage = seed
+            state.isLosingPower = true
             state.lastLoss = nil
             state.untestedFiles = []
         }
@@ -251,6 +260,7 @@ package final class MemberDisk: Sendable {
     package func takePowerLoss() throws(PlatformError) -> PowerLoss? {
         try self.state.withLock { state in
             defer { (state.outage, state.lastLoss) = (nil, nil) }
+            state.isLosingPower = false
             return state.lastLoss
         }?.get()
     }

@@ -163,28 +163,56 @@ import Verdicts
         )
     }
 
-    @Test(arguments: [(Int64(7_900), RunStatus.inconclusive), (9_000, .violated)])
-    func `the time to revert files counts against no outage that waits for the member`(
+    /// An outage of 6 s, and a member whose files the lab reads for 3 s at its exit and 1 s at its start.
+    private func systemWithLargeFiles(restartingAt restart: Int64) -> TimedRun {
+        var run = self.system(failing: 2_000..<8_000)
+        let changes: [(state: String, time: Int64, readTime: Int64)] = [
+            ("killed", 2_000, 0), ("exited", 5_000, 3_000), ("started", restart, 1_000),
+            ("ready", restart + 50, 0),
+        ]
+        for (state, time, readTime) in changes {
+            let fields = [
+                ("member", "n1"), ("state", state), ("readTime", "\(readTime * Self.millisecond)"),
+            ]
+            run.event("member", fields, at: time)
+        }
+        return run
+    }
+
+    @Test(arguments: [
+        (Int64(7_900), RunStatus.inconclusive), (9_000, .inconclusive), (13_000, .violated),
+    ])
+    func `an outage is in doubt if the member could have run without the read of its files`(
         restart: Int64,
         status: RunStatus
     ) throws {
-        var run = self.system(failing: 2_000..<8_000)
-        let loss = FaultRecord(
-            id: 1,
-            fault: try Fault(parsing: "power-loss n1"),
-            resolved: ["n1"],
-            requestedStart: 2_000 * Self.millisecond,
-            requestedEnd: restart * Self.millisecond,
-            effectiveStart: 2_000 * Self.millisecond
-        )
-        run.history.events += loss.events
-        let states = [
-            ("killed", 2_000), ("exited", 6_000), ("started", restart), ("ready", restart + 50),
-        ]
-        for (state, time) in states {
-            run.event("member", [("member", "n1"), ("state", state)], at: time)
+        var run = self.systemWithLargeFiles(restartingAt: restart)
+        // A delay during the read counts only once.
+        run.event("delay", [("place", "client c1"), ("length", "450000000")], at: 7_000)
+        #expect(try self.results(run, .writeOutage, 1_700, 5_000) == [.violated, status])
+    }
+
+    @Test func `requests that fail while the lab reads files violate no limit`() {
+        let run = self.systemWithLargeFiles(restartingAt: 7_900)
+        // Of all requests, 30% fail, and 10% outside the read.
+        let statuses: [String: RunStatus] = ["5%": .violated, "20%": .inconclusive, "35%": .holds]
+        for (limit, status) in statuses {
+            var expectations = Expectations()
+            expectations.linearizable = false
+            expectations.failedRequests = FailureLimit(limit)
+            let judgement = Judgement(of: run.history, held: expectations)
+            #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
+            #expect(judgement.caveats.map(\.kind) == [.delayedStart])
         }
-        #expect(try self.results(run, .writeOutage, 1_000, 5_000) == [.violated, status])
+    }
+
+    @Test func `stalls without a break are an overload`() {
+        var run = self.system(failing: 2_000..<8_000)
+        for end in stride(from: Int64(2_300), through: 7_000, by: 300) {
+            run.event("delay", [("place", "client c1"), ("length", "400000000")], at: end)
+        }
+        let course = run.course
+        #expect(course.writes.outages.map { course.isOverload($0) } == [true])
     }
 
     @Test func `the last burst of a steady latency is no outage`() {

@@ -111,6 +111,40 @@ import Testing
         #expect(disk.untestedFiles.isEmpty != isKept)
     }
 
+    @Test func `a sync while a power loss reads the files keeps them`() async throws {
+        let scratch = try TemporaryDirectory()
+        let tern = try BuiltTool.path("tern")
+        let syncs = OutsideSyncs(root: scratch.path, markerDirectory: scratch.path, tern: tern)
+        let directory = "\(scratch.path)/member"
+        try Files.makeDirectories(directory)
+        func plan(_ script: String) -> ProcessPlan {
+            ProcessPlan("python3", ["-BSc", Self.prelude + script], workingDirectory: directory)
+        }
+        let filling = try await ChildProcess.start(plan("make('large', bytes(512 << 20))"))
+        try #require(await filling.wait() == .exited(0))
+        let disk = MemberDisk(.writes, outsideSyncs: syncs, tern: tern)
+        let writing = plan("make('log', b'data'); sync_directory()")
+        let member = try await disk.start(writing, directories: [directory])
+        try #require(await member.wait() == .exited(0))
+        #expect(try #require(disk.readTime) > 10_000_000)
+        // It exits with the number of bytes that it has made durable.
+        let script = """
+            log = os.open('log', os.O_RDONLY)
+            os.kill(os.getpid(), signal.SIGSTOP)
+            os.fsync(log)
+            sys.exit(os.fstat(log).st_size)
+            """
+        let client = try await OutsideSyncs.start(plan(script), watchedBy: syncs)
+        try #require(try await eventually { ProcessTable.state(of: client.pid)?.isStopped == true })
+        disk.cutPower(seed: 1)
+        async let ended: Void = disk.processEnded()
+        try await Task.sleep(for: .milliseconds(20))
+        client.signal(SIGCONT)
+        let exit = await client.wait()
+        await ended
+        #expect(exit == .exited(Int32(Files.size("\(directory)/log") ?? -1)))
+    }
+
     @Test func `a watched program may have a path relative to its directory`() async throws {
         let scratch = try TemporaryDirectory()
         let tern = try BuiltTool.path("tern")

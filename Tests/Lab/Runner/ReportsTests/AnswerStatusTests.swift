@@ -172,6 +172,19 @@ import Verdicts
         #expect(answer.status == .no && answer.text.contains(reason), "\(answer.text)")
     }
 
+    @Test func `an outage while the lab reads files is only a doubt, and the review says so`()
+        throws
+    {
+        var run = try self.run()
+        var start = MemberStateEvent(.started, of: "n2")
+        start.readTime = 1_000_000_000
+        run.add(start, at: 8_400)
+        let answer = try self.answer(.maintenance, run, hang: 7_000..<8_500)
+        #expect(!answer.text.contains("Writes stop for longer"), "\(answer.text)")
+        let opening = run.report(hang: 7_000..<8_500).reviewLines
+        #expect(opening.contains { $0.contains("1.00 s to read the members' files") })
+    }
+
     @Test func `an outage that exceeds the timeout within its error is only a doubt`() throws {
         let index = try #require(Self.steps.firstIndex { $0.topic == .upgrade })
         let start = 1_000 * Int64(index + 1)

@@ -1,8 +1,10 @@
+import ClusterModel
 import Disks
 import Faults
 import Histories
 import LabEvents
 import Platform
+import Supervision
 import TestSupport
 import Testing
 import Timelines
@@ -42,6 +44,10 @@ import Verdicts
             $0.event.state == .exited
         }
         #expect(try #require(faults[0].effectiveStart) < #require(exit).time)
+        let start = try shell.history().events(of: MemberStateEvent.self).last {
+            $0.event.state == .started
+        }
+        #expect(exit?.event.readTime != nil && start?.event.readTime != nil)
     }
 
     @Test func `etcd without fsync loses acknowledged writes, and finding that needs no root`()
@@ -114,6 +120,40 @@ import Verdicts
             try await shell.succeed("failed-sync", "n1")
             #expect(try await logs("input/output error", after: "fatal"))
             #expect(try await eventually { shell.pid(of: "n1") != last })
+        }
+    }
+
+    @Test func `a kill waits until the lab has read the files of its member`() async throws {
+        try await Shell.use { shell in
+            try shell.writeCluster(members: "1")
+            try await shell.succeed("up", "ops.yaml", "--disk-faults")
+            try await shell.succeed("stop", "n1")
+            let directory = try #require(try shell.directory.cluster()).members[0].dataDirectory
+            let filling = try await BuiltTool.run(
+                "/bin/dd",
+                ["if=/dev/zero", "of=\(directory)/large", "bs=1M", "count=1024"]
+            )
+            try #require(filling.status == 0)
+
+            // The kill is refused until the start has begun.
+            let start = try await shell.start("start", "n1")
+            var kill: ToolResult?
+            _ = try await eventually {
+                kill = try await shell.tern(["kill", "n1", "--for", "1m"])
+                return kill?.errors.contains("has no process") == false
+            }
+            #expect(kill?.status == 0, "\(kill?.errors ?? "")")
+            try await shell.succeed("heal", "--all")
+            _ = await start.wait()
+            try await shell.ternctl("put", "key", "value")
+
+            // This kill would let the member restart during the power loss.
+            let pid = try #require(shell.pid(of: "n1"))
+            let loss = try await shell.start("power-loss", "n1", "--for", "1m")
+            try #require(try await eventually { !Files.exists("/proc/\(pid)") })
+            let refusal = try await shell.tern(["kill", "n1"])
+            #expect(refusal.errors.contains("keeps it down"), "\(refusal.errors)")
+            #expect(await loss.wait() == .exited(0))
         }
     }
 

@@ -168,7 +168,7 @@ extension ReviewEvidence {
         ]
         for (requests, outages) in kinds {
             let isExceeded = outages.contains { outage in
-                let delay = self.course.lateness.share(of: [outage.time])?.length ?? 0
+                let delay = self.course.timeWaitingForLab(in: outage.time)
                 return outage.gap - delay - outage.uncertainty > timeout
             }
             if isExceeded {

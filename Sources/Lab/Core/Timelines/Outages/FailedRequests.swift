@@ -24,6 +24,14 @@ package struct RequestCount: Sendable, Hashable, Codable {
         return Double(self.failedTime ?? 0) / Double(time)
     }
 
+    /// The share if no request in a part of them had failed.
+    package func share(excusing part: RequestCount) -> Double {
+        var rest = self
+        rest.failed -= part.failed
+        rest.failedTime? -= part.failedTime ?? 0
+        return rest.share
+    }
+
     /// The share as `33.3%`, or a dash without requests.
     package var text: String {
         if self.requests == 0 { return "-" }

@@ -66,27 +66,12 @@ extension RunCourse {
 
     /// The part of a period in which there was a quorum and the lab itself was late, in nanoseconds.
     package func harnessDelay(in time: Range<Int64>) -> Int64 {
-        let late = self.lateness.share(of: self.majority.pieces(of: time))?.length ?? 0
-        return late + self.timeToRevertFiles(in: time)
+        self.majority.pieces(of: time).map(self.timeWaitingForLab).reduce(0, +)
     }
 
-    /// The counted time by which the lab's work on a power loss put off a member's start within a period.
-    ///
-    /// That work lasts from the start of the fault until the exit is reported.
-    package func timeToRevertFiles(in time: Range<Int64>) -> Int64 {
-        var periods: [Range<Int64>] = []
-        for fault in self.faults where fault.fault.has(.cutsPower) {
-            guard let start = fault.effectiveStart, start < time.upperBound else { continue }
-            for member in fault.resolved {
-                let restart = self.timeline.starts(of: member, in: start..<time.upperBound).first
-                guard let restart, time.contains(restart) else { continue }
-                let exit = self.history.events(of: MemberStateEvent.self).first {
-                    $0.event.member == member && $0.event.state == .exited && $0.time > start
-                }
-                guard let exit, exit.time <= restart else { continue }
-                periods.append(restart - (exit.time - start)..<restart)
-            }
-        }
-        return self.majority.pieces(of: time).flatMap(periods.merged.parts).length
+    /// The part of a period in which the lab was late or put off a member's start, in nanoseconds.
+    package func timeWaitingForLab(in time: Range<Int64>) -> Int64 {
+        let late = self.lateness.share(of: self.startDelays.gaps(in: time))?.length ?? 0
+        return late + self.startDelays.parts(of: time).length
     }
 }

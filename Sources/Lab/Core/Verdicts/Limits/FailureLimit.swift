@@ -27,18 +27,25 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
             ),
             Evidence(total.failed, "failure"),
         ]
-        guard total.share > Double(self.partsPerMillion) / 1e6 else {
+        let limit = Double(self.partsPerMillion) / 1e6
+        guard total.share > limit else {
             return .met(evidence, observed: .share(total))
         }
         let members = course.failedRequests.members.filter {
             $0.value.failed > 0 && !$0.key.isEmpty
         }
         .sorted { $0.key < $1.key }.map { ", \($0.value.text) at \($0.key)" }
-        return .violated(
+        let violation = ExpectationResult.violated(
             "Too many requests failed or timed out.",
             witness: "The share was \(total.text) in all\(members.joined()). The limit is \(self).",
             observed: .share(total),
             evidence: evidence
-        ).doubted(course.harnessDoubt())
+        )
+        guard total.share(excusing: course.requestsInStartDelays) > limit else {
+            return violation.doubted(
+                "The lab may have kept a member down longer, to read its files."
+            )
+        }
+        return violation.doubted(course.harnessDoubt())
     }
 }

@@ -99,10 +99,10 @@ package struct TimeLimit: Checker {
             )
         }
         let isClearWithoutDelays = event.length - event.uncertainty > self.limit
-        let reverting = course.timeToRevertFiles(in: event.time)
-        if isClearWithoutDelays, reverting > 0 {
+        let startDelay = event.counted.flatMap(course.startDelays.parts).length
+        if isClearWithoutDelays, startDelay > wait.harnessDelay / 2 {
             return violation.doubted(
-                "The lab kept a member down for \(SpanText.rounded(reverting)) longer, to revert its files."
+                "The lab may have kept a member down for \(SpanText.rounded(startDelay)) longer, to read its files."
             )
         }
         guard isClearWithoutDelays, let delay = course.lateness.share(of: event.counted) else {

@@ -205,7 +205,10 @@ package actor ProcessLauncher {
     /// Waits until the member is not in the middle of being executed, or of a power loss.
     func settle(_ name: String) async throws {
         _ = await (try self.managed(name)).launching?.result
-        if self.disk(of: name)?.isReverting == true { await self.members[name]?.watching?.value }
+        let hasExited = self.members[name]?.child?.exitStatus != nil
+        if hasExited, self.disk(of: name)?.isLosingPower == true {
+            await self.members[name]?.watching?.value
+        }
     }
 
     func tell(_ kind: MemberEvent.Kind, _ name: String, detail: String? = nil) {
@@ -248,7 +251,6 @@ extension ProcessLauncher {
         let managed = try self.managed(name)
         let now = MonotonicClock.now()
         self.members[name]?.recentStarts.append(now)
-        self.members[name]?.startedAt = now
         self.members[name]?.statusText = nil
         let logOffset = Files.size(managed.log.path)
         self.members[name]?.isSignalled = false
@@ -269,13 +271,17 @@ extension ProcessLauncher {
         self.guardian?.watch(group: child.pid)
         if managed.namespace != nil { await NetworkNamespace.awaitProgram(of: child) }
         let tree = ProcessTree(child.identity, id: id, guardian: self.guardian)
+        let readTime = managed.storage?.disk.readTime
+        let startedAt = now + (readTime ?? 0)
+        self.members[name]?.startedAt = startedAt
         self.members[name]?.child = child
         self.members[name]?.tree = tree
         let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
         var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
         started.logOffset = logOffset
+        started.readTime = readTime
         // Its first lines may have been sent already.
-        if managed.isService { started.time = now }
+        if managed.isService { started.time = startedAt }
         self.broadcast.send(started)
         if let output, let readiness = managed.readiness {
             // A readiness check is not one of the service's processes.
@@ -389,7 +395,9 @@ extension ProcessLauncher {
         self.members[name]?.lastExit = exit.description
         self.members[name]?.child = nil
         self.members[name]?.tree = nil
-        self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
+        var exited = MemberEvent(exit: exit, of: name, pid: child.pid)
+        exited.readTime = managed.storage?.disk.readTime
+        self.broadcast.send(exited)
         if managed.state == .stopping {
             self.members[name]?.state = .stopped
         } else if managed.isHeld || self.isEnded

@@ -1,6 +1,7 @@
 import Assessments
 import Documents
 import Histories
+import Verdicts
 
 /// The opening of an assessment's report, which is written for a reader who does not know the lab.
 extension RunReport {
@@ -13,8 +14,9 @@ extension RunReport {
         page.headline = self.title(of: review)
         let isExplained =
             self.status == .holds || (self.status == .inconclusive && review.busyNote != nil)
-        page.paragraphs = [review.busyNote ?? "", isExplained ? "" : self.reason, self.differences]
-            .filter { !$0.isEmpty }
+        page.paragraphs =
+            self.notesOnTimes(review)
+            + [isExplained ? "" : self.reason, self.differences].filter { !$0.isEmpty }
         (page.figures, page.settings, page.rerunCommand) = ([], [], "")
         let command = Fact(name: "command", value: document.rerunCommand)
         let verdict = Section(
@@ -53,7 +55,7 @@ extension RunReport {
         let advice = zip(1..., review.advice).flatMap {
             ["\($0). \($1.change)", "   \($1.evidence)"]
         }
-        let opening = [self.title(of: review), review.busyNote].compactMap(\.self)
+        let opening = [self.title(of: review)] + self.notesOnTimes(review)
         guard review.judgesSettings else { return [[""], opening, [""], answers].flatMap(\.self) }
         let changes = advice + self.conclusion(of: review) + review.unknowns
         return [[""], opening, [""], answers, ["", "What to change"], changes.map { "  \($0)" }]
@@ -62,6 +64,10 @@ extension RunReport {
 
     private func title(of review: ClusterReview) -> String {
         "Assessment of \(self.details.cluster). \(review.summary)"
+    }
+
+    private func notesOnTimes(_ review: ClusterReview) -> [String] {
+        [review.busyNote, self.judgement.delayedStart?.sentence].compactMap(\.self)
     }
 
     /// The sentences below the advice, or in its place.
