@@ -54,7 +54,10 @@ def check_exits(run: Run) -> Iterator[Disagreement]:
         if record["cause"] == "panic" and not crashes:
             yield Disagreement("missed-crash", f"{event}, which is not among the violations")
         is_listed = any(entry["process"] == record["member"] for entry in run.verdict["exits"])
-        if record["cause"] != "damage" and not is_listed:
+        # The lab expects a member to exit while it is being removed.
+        is_leaving = any(step.kind in ("remove", "replace") and record["member"] in step.members
+                         and step.span.has(record["time"]) for step in run.steps)
+        if record["cause"] != "damage" and not is_leaving and not is_listed:
             yield Disagreement("missed-exit", f"{event}, which is not listed")
 
 

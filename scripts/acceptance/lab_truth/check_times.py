@@ -9,12 +9,12 @@ from .spans import Span
 
 
 def compare_periods(run: Run, name: str, reported: list[Document], certain: list[Span], possible: list[Span],
-                    tolerance: float) -> Iterator[Disagreement]:
+                    tolerance: float, watched: Span) -> Iterator[Disagreement]:
     for whole in certain:
         entries = [entry for entry in reported if run.span(entry).overlaps(whole)]
         listed = sum(entry["length"] / 1e9 for entry in entries)
-        # The lab need not follow it beyond the load, unless it claims to know its end.
-        span = whole if entries and entries[-1]["ended"] else whole.within(run.load)
+        # The lab need not follow it beyond the time that it watched, unless it claims to know its end.
+        span = whole if entries and entries[-1]["ended"] else whole.within(watched)
         if listed < span.length - tolerance - run.lateness_at_ends(span):
             yield Disagreement(f"{name}-too-short", f"the one at {run.moment(span.start)} lasted at least "
                                f"{span.length:.2f} s, and the lab lists {listed:.2f} s")
@@ -30,15 +30,18 @@ def compare_periods(run: Run, name: str, reported: list[Document], certain: list
 def check_outages(run: Run) -> Iterator[Disagreement]:
     for name, of_writes in (("write", True), ("read", False)):
         outages = figures.measurable_outages(run, of_writes)
+        # A request that hangs does not show that a later one would have failed.
+        calls = [request.span.start for request in run.requests if bool(request.writes) == of_writes]
+        watched = Span(run.load.start, max(calls, default=run.load.start)).within(run.load)
         yield from compare_periods(run, f"{name}-outage", run.verdict[f"{name}Outages"] or [],
-                                   outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE)
+                                   outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE, watched)
 
 
 def check_elections(run: Run) -> Iterator[Disagreement]:
     if run.plan.habits["role"] != "none":
         reported = (run.verdict["elections"] or []) + (run.verdict["leaderGaps"] or [])
         yield from compare_periods(run, "election", reported, figures.vacancies(run), figures.possible_vacancies(run),
-                                   ELECTION_TOLERANCE)
+                                   ELECTION_TOLERANCE, run.load)
 
 
 def check_recoveries(run: Run) -> Iterator[Disagreement]:
