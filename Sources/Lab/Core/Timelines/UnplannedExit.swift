@@ -34,9 +34,12 @@ package struct UnplannedExit: Sendable, Hashable {
             case .stopping, .killed: if !event.isExternal { signalled.insert(event.member) }
             // A member that was down before the recording began has an exit at time 0.
             case .exited where !signalled.contains(event.member) && time > 0:
-                let isRemoved = removals.contains {
-                    ($0.isRestore || $0.resolved.contains(event.member))
-                        && $0.window(until: .max).contains(time)
+                let isRemoved = removals.contains { removal in
+                    let isTarget = removal.isRestore || removal.resolved.contains(event.member)
+                    // One that failed has no end, but does not explain all later processes.
+                    let isLater =
+                        removal.isStuck && starts[event.member] ?? .min > removal.requestedStart
+                    return isTarget && !isLater && removal.window(until: .max).contains(time)
                 }
                 guard !isRemoved else { continue }
                 var exit = Self(process: event.member, time: time, cause: event.detail)

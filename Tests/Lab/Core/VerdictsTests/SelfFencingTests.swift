@@ -140,6 +140,8 @@ import Verdicts
             ("isolate db1", "db1", "panic: runtime error: index out of range", false),
             ("move-leader db2", "db1", nil, true), ("move-leader db2", "db3", nil, false),
             ("move-leader db2", "db1", "panic: no longer the leader", false),
+            ("remove db1", "db1", "panic: no longer a member", true),
+            ("remove db1", "db1", "panic: runtime error: index out of range", false),
         ] as [(String, String, String?, Bool)]
     )
     func `a runtime error is never excused, and a hand-over excuses the old leader's orderly exit`(
@@ -157,6 +159,33 @@ import Verdicts
         ]
         let verdict = Judgement(of: try self.history(under: fault, events), held: .unspoken)
         #expect(verdict.outcome.violations.isEmpty == isExcused)
+    }
+
+    @Test func `a failed removal hides no exit of a later process`() throws {
+        let changes: [(MemberStateEvent.State, Int64)] = [
+            (.exited, 11), (.started, 12), (.exited, 40),
+        ]
+        let events = changes.map { MemberStateEvent($0, of: "db1").event(at: $1 * Self.second) }
+        let history = try self.history(under: "remove db1", events)
+        var faults = history.faults
+        faults[0].probes = [ProbeResult(phase: .after, name: ProbeResult.undoName, passed: false)]
+        #expect(RunCourse(of: history, faults: faults).exits.map(\.time) == [40 * Self.second])
+    }
+
+    @Test(arguments: [("db3", true), ("db2", false)])
+    func `a hand-over deposes every new leader but its target`(
+        member: String,
+        isExcused: Bool
+    ) throws {
+        var crash = MemberCrash(member: member)
+        crash.exitStatus = 1
+        let events = [
+            LeaderEvent(member: "db1", term: 1).event(at: 0),
+            LeaderEvent(member: member, term: 2).event(at: 11 * Self.second),
+            crash.event(at: 12 * Self.second),
+        ]
+        let history = try self.history(under: "move-leader db2", events)
+        #expect(Judgement(of: history, held: .unspoken).outcome.violations.isEmpty == isExcused)
     }
 
     @Test(arguments: [

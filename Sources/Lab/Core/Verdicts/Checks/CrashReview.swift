@@ -221,10 +221,17 @@ struct CrashReview {
             crash.fatalSignal == nil
         else { return nil }
         let isDeposed = course.faults.contains { fault in
-            let leader = course.timeline.lastLeader(upTo: fault.requestedStart)?.member
             let end = (fault.end ?? time) + Self.exitGrace
-            return fault.isLeaderTransfer && leader == crash.member && fault.requestedStart <= time
-                && time <= end
+            guard fault.isLeaderTransfer, fault.requestedStart <= time, time <= end else {
+                return false
+            }
+            // The lab repeats the command until its target leads, which deposes the leaders in between.
+            let successors = course.timeline.leaders.filter {
+                fault.window(until: time).contains($0.time.lowerBound) && $0.time.lowerBound <= time
+                    && !fault.resolved.contains($0.member)
+            }
+            let leader = course.timeline.lastLeader(upTo: fault.requestedStart)?.member
+            return leader == crash.member || successors.contains { $0.member == crash.member }
         }
         return isDeposed ? "it handed over the leadership" : nil
     }
@@ -263,7 +270,7 @@ struct CrashReview {
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.
             if fault.fault.has(.removesMember), start < fault.requestedStart {
-                return true
+                return history.hasEtcdAPI || !crash.isRuntimeError
             }
             // A member may refuse to join. If it never starts, the operation fails and says so.
             return fault.fault.has(.restartsMembers)

@@ -25,6 +25,14 @@ package struct ActiveFault: Sendable {
     package var id: Int { self.record.id }
     var isOperation: Bool { self.record.fault.operation != nil }
 
+    /// Whether it can cause an election or an outage without stopping a member, even if it then fails.
+    var disruptsRunningMembers: Bool {
+        switch self.record.fault.operation {
+        case .moveLeader, .defrag: true
+        default: false
+        }
+    }
+
     /// Whether it keeps a member's process from its work, and brings the member back when it ends.
     ///
     /// A fault that has not struck yet holds no member: it may still fail, and then undoes nothing.

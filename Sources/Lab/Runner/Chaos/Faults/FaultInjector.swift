@@ -206,6 +206,22 @@ package actor FaultInjector {
         guard !fault.isOperation || fault.struck.isEmpty else {
             return await self.conclude(id, failure: "\(cause)")
         }
+        if fault.disruptsRunningMembers {
+            let now = MonotonicClock.now()
+            self.update(id) {
+                $0.record.effectiveStart = now
+                $0.record.requestedEnd = now
+                $0.record.effectiveEnd = now
+            }
+            let result = ProbeResult(
+                phase: .during,
+                name: "result",
+                passed: false,
+                detail: "\(cause)"
+            )
+            self.note(id, [result])
+            return await self.conclude(id, failure: nil)
+        }
         do {
             try await fault.driver.undo(fault)
             self.active.removeAll { $0.id == id }

@@ -106,9 +106,11 @@ package struct Symptom: Sendable {
     /// Whether an operation failed without a fault beside it, so that its command may have left its work half done.
     ///
     /// If it overlapped a fault, a cluster that does not recover is what the search is looking for.
+    /// The same goes for a hand-over, after which the cluster must find a leader by itself.
     private static func hasLoneFailure(among records: [FaultRecord]) -> Bool {
         records.contains {
-            $0.isOperation && $0.outcome != .effective && !$0.beganUnderFault(among: records)
+            $0.isOperation && !$0.isLeaderTransfer && $0.outcome != .effective
+                && !$0.beganUnderFault(among: records)
         }
     }
 

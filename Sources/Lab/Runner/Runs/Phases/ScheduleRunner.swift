@@ -340,14 +340,19 @@ final class ScheduleRunner: Sendable {
         } catch {
             guard !Task.isCancelled else { return nil }
             self.doubt(step, error)
-            let record = self.board.snapshot.faults.first {
-                $0.id > earlier && $0.fault == step.fault
+            // Its event may still be on its way.
+            let records = (try? await self.client.faults()) ?? []
+            let record = records.first {
+                $0.id > earlier && $0.fault == step.fault && $0.outcome != .effective
             }
+            if let record { await self.events.take(record) }
             if record == nil, !self.session.script.assessed.isEmpty {
                 let reason = "the lab could not start it (\(error))"
                 self.recorder.record(UnsupportedEvent(step: "\(step.fault)", reason: reason))
             }
-            self.audit(failureOf: step.fault, "\(error)", record: record)
+            // A healthy cluster may elect another member than the target of a hand-over.
+            let mayFail = step.fault.has(.movesLeader)
+            self.audit(failureOf: step.fault, "\(error)", record: mayFail ? nil : record)
             return nil
         }
     }

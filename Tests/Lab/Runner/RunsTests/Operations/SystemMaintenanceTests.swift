@@ -148,6 +148,21 @@ import Testing
         )
     }
 
+    @Test func `a hand-over that fails still explains the old leader's exit`() async throws {
+        let experiment = """
+            workload: none
+            program: {command: [sleep, "1000"]}
+            duration: 10s
+            schedule: [{at: 1s, fault: move-leader db2}]
+            """
+        let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
+        let cluster = Self.cluster.replacing("echo {name} >leader", with: "touch crash-db1")
+        try Self.write(cluster, in: shell)
+        let result = try await shell.tern("run", "try.yaml")
+        #expect(result.status == 2, "\(result.output)\(result.errors)")
+        #expect(result.output.contains("db1 exited"))
+    }
+
     @Test func `a run holds through a rolling restart and a damaged spare`() async throws {
         let shell = try Shell()
         try shell.write(try await shell.succeed("init", "--system").output, to: "toy.yaml")
