@@ -157,6 +157,7 @@ import Testing
             """
         let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
         let cluster = Self.cluster.replacing("echo {name} >leader", with: "touch crash-db1")
+            .replacing("ready:", with: "restart: always\n      ready:")
         try Self.write(cluster, in: shell)
         let result = try await shell.tern("run", "try.yaml")
         #expect(result.status == 2, "\(result.output)\(result.errors)")
