@@ -28,6 +28,20 @@ def gaps(run: Run, of_writes: bool) -> list[Span]:
     return [Span(*pair) for pair in itertools.pairwise([run.observed.start, *times, run.observed.end])]
 
 
+def was_server_idle(requests: list[Request], gap: Span) -> bool:
+    """Whether one member in one term served promptly at both ends of a long gap, and was not asked in between."""
+    if gap.length < OUTAGE_TOLERANCE:
+        return False
+    ends = [request for request in requests if request.is_ok and request.span.end in (gap.start, gap.end)]
+    if len(ends) != 2:
+        return False
+    before, after = ends
+    is_same_server = (before.member, before.answer.get("term")) == (after.member, after.answer.get("term"))
+    was_asked = any(request.member == after.member and not request.is_ok and request.span.overlaps(gap)
+                    for request in requests)
+    return is_same_server and not was_asked and after.span.length < OUTAGE_TOLERANCE
+
+
 def outages(run: Run, of_writes: bool) -> list[Span]:
     """The periods in which requests kept failing and none was acknowledged."""
     requests = [request for request in run.requests if bool(request.writes) == of_writes]
@@ -37,7 +51,7 @@ def outages(run: Run, of_writes: bool) -> list[Span]:
     found = []
     for start, end in itertools.pairwise([run.observed.start, *times, run.observed.end]):
         inside = failures[bisect.bisect(failures, (start,)):bisect.bisect(failures, (end,))]
-        if len(inside) >= 3:
+        if len(inside) >= 3 and not was_server_idle(requests, Span(start, end)):
             found.append(Span(inside[0].start, min(end, max(span.end for span in inside))))
     return found
 
