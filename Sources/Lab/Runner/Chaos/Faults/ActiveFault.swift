@@ -27,10 +27,7 @@ package struct ActiveFault: Sendable {
 
     /// Whether it can cause an election or an outage without stopping a member, even if it then fails.
     var disruptsRunningMembers: Bool {
-        switch self.record.fault.operation {
-        case .moveLeader, .defrag: true
-        default: false
-        }
+        self.record.fault.has(.movesLeader) || self.record.fault.has(.defragments)
     }
 
     /// Whether it keeps a member's process from its work, and brings the member back when it ends.
