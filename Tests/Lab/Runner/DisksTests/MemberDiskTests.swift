@@ -138,6 +138,7 @@ import Testing
         try #require(try await eventually { ProcessTable.state(of: client.pid)?.isStopped == true })
         disk.cutPower(seed: 1)
         async let ended: Void = disk.processEnded()
+        // This aims the sync at the read of the large file; the expectation also holds outside it.
         try await Task.sleep(for: .milliseconds(20))
         client.signal(SIGCONT)
         let exit = await client.wait()

@@ -106,7 +106,7 @@ package actor FaultInjector {
     ///   - origin: Why it is injected.
     /// - Returns: The record, complete for instant faults and those that run to completion, else without its end.
     /// - Throws: `ChaosError` or a launcher's error when the fault makes no sense for this cluster
-    ///   or could not be done; then nothing is left of it.
+    ///   or could not be done; only what cannot be undone stays on record.
     package func inject(
         _ fault: Fault,
         seed: UInt64,
