@@ -78,8 +78,6 @@ package struct MemberStateEvent: RunEvent {
     package var detail: String?
     /// For `stopping` and `paused`, whether the request came from outside the lab.
     package var isExternal = false
-    /// For `started` and `exited`, the time for which the lab read the member's files first, in nanoseconds.
-    package var readTime: Int64?
     /// For `failed`, whether the start limit prevented a restart; it is derived on reading.
     package private(set) var isAtStartLimit = false
 
@@ -97,9 +95,6 @@ package struct MemberStateEvent: RunEvent {
         self.signal = event.number("signal")
         self.detail = event["detail"]
         self.isExternal = event.flag("external")
-        if let time: Int64 = event.number("readTime"), time > 0, History.times.contains(time) {
-            self.readTime = time
-        }
         self.isAtStartLimit = self.detail?.hasPrefix("start limit") ?? false
     }
 
@@ -107,7 +102,6 @@ package struct MemberStateEvent: RunEvent {
         .present([
             "member": self.member, "state": self.state.rawValue, "pid": self.pid,
             "detail": self.detail, "signal": self.signal, "external": self.isExternal,
-            "readTime": self.readTime,
         ])
     }
 }

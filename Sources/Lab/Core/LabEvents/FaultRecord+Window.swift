@@ -73,7 +73,9 @@ extension FaultRecord {
     /// The detail of an operation's probe of a member continues that member's name.
     private func clause(for probe: ProbeResult) -> String {
         if probe.detail.isEmpty { return "the probe \(probe.name) did not pass" }
-        if probe.name == ProbeResult.undoName { return probe.detail }
+        if [ProbeResult.undoName, ProbeResult.resultName].contains(probe.name) {
+            return probe.detail
+        }
         return self.resolved.contains(probe.name)
             ? "\(probe.name) \(probe.detail)" : "\(probe.detail) (\(probe.name))"
     }

@@ -4,18 +4,15 @@ import LabEvents
 
 extension History {
     /// The periods in which a member could have run, had the lab not read its files; ascending and disjoint.
-    ///
-    /// The lab reads all files after a power loss, and the changed ones before a start. Both put off the next start.
-    /// That is an upper bound, because a heal at a fixed time may have started the member no sooner.
-    func startDelays(since loadStart: Int64) -> [Range<Int64>] {
-        var readTimesAtExit: [String: Int64] = [:]
+    func startDelays(until duration: Int64) -> [Range<Int64>] {
+        // The final heal is due at the end of the load, and waits for a read.
+        let loadEnd = self.events(of: LoadEndEvent.self).last?.time ?? .max
         var delays: [Range<Int64>] = []
-        for (time, event) in self.events(of: MemberStateEvent.self) where time >= loadStart {
-            if event.state == .exited { readTimesAtExit[event.member] = event.readTime }
-            guard event.state == .started else { continue }
-            let readTimeAtExit = readTimesAtExit.removeValue(forKey: event.member) ?? 0
-            let length = readTimeAtExit + (event.readTime ?? 0)
-            if length >= DelayLog.lengthMin { delays.append(max(loadStart, time - length)..<time) }
+        for read in self.events(of: FileReadEvent.self).map(\.event.read) {
+            let plannedStart = read.downtime.map { read.start + $0 } ?? .max
+            let due = max(read.start, min(plannedStart, loadEnd))
+            let end = read.length.map { read.start + $0 } ?? duration
+            if due < end { delays.append(due..<end) }
         }
         return delays.merged
     }

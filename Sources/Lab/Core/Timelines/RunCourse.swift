@@ -30,6 +30,8 @@ package struct RunCourse: Sendable {
     package let exits: [UnplannedExit]
     /// Those of the whole load.
     package let failedRequests: FailedRequests
+    /// If so, the record of the lab's own delays and acts may be incomplete.
+    let hasLabFailure: Bool
     /// See `History.startDelays`.
     package let startDelays: [Range<Int64>]
     /// The workload's requests during `startDelays`.
@@ -125,7 +127,10 @@ package struct RunCourse: Sendable {
         self.failedRequests = index.failures(
             calledIn: History.times.lowerBound..<History.times.upperBound
         )
-        let startDelays = history.startDelays(since: timeline.start(of: .load) ?? 0)
+        self.hasLabFailure = history.events(of: Undecided.self).contains {
+            $0.event.reason == .labFailure
+        }
+        let startDelays = history.startDelays(until: duration)
         self.startDelays = startDelays
         self.requestsInStartDelays = startDelays.map { index.failures(calledIn: $0).total }.sum
         self.exits = UnplannedExit.all(in: history, faults: faults)

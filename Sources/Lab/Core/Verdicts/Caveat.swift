@@ -68,7 +68,7 @@ extension Judgement {
         return Caveat(
             kind: .delayedStart,
             sentence:
-                "The lab took \(SpanText.rounded(length)) to read the members' files before it started them,"
+                "The lab kept members down for up to \(SpanText.rounded(length)) to read their files,"
                 + " which can add to the times and the failed requests."
         )
     }

@@ -42,7 +42,7 @@ package final class MemberDisk: Sendable {
         /// The seed of a power loss that has begun; no call proceeds from then on.
         var outage: UInt64?
         var isLosingPower = false
-        var readTime: Int64?
+        var readLog = FileReadLog()
         var lastLoss: Result<PowerLoss, PlatformError>?
 
         /// A sync that has begun completes after a kill, but not after a power loss.
@@ -101,7 +101,7 @@ package final class MemberDisk: Sendable {
         let locator = FileLocator(directories: directories.map(Files.canonical))
         self.state.withLock { $0.directories = locator.directories }
         let wasSynced = self.takeOutsideSyncs()
-        self.state.withLock { $0.readTime = nil }
+        self.expectStart(in: .zero)
         if self.interception == .writes {
             await self.withChangesOnThread {
                 $0.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
@@ -128,8 +128,12 @@ package final class MemberDisk: Sendable {
         return child
     }
 
-    /// The time for which the last `start` or `processEnded` read files, in nanoseconds; nil if it did not.
-    package var readTime: Int64? { self.state.withLock { $0.readTime } }
+    package var readLog: FileReadLog { self.state.withLock { $0.readLog } }
+
+    /// Notes when the member is wanted back; from then on, a read of its files delays it.
+    package func expectStart(in time: Duration) {
+        self.state.withLock { $0.readLog.expectStart(at: MonotonicClock.now() + time.nanoseconds) }
+    }
 
     /// Reads whole files between two processes, without holding up the supervisor or its questions to the disk.
     private func withChangesOnThread<Value: Sendable>(
@@ -138,11 +142,11 @@ package final class MemberDisk: Sendable {
         await withCheckedContinuation { continuation in
             DetachedThread.start {
                 var changes = self.state.withLock { $0.changes }
-                let start = MonotonicClock.now()
+                self.state.withLock { $0.readLog.begin(at: MonotonicClock.now()) }
                 let value = body(&changes)
                 self.state.withLock { state in
                     state.changes = changes
-                    state.readTime = MonotonicClock.now() - start
+                    state.readLog.end(at: MonotonicClock.now())
                 }
                 continuation.resume(returning: value)
             }
@@ -188,7 +192,6 @@ package final class MemberDisk: Sendable {
             state.changes.endProcess()
             state.process += 1
             state.trap.take()?.disarm()
-            state.readTime = nil
             if state.outage != nil { state.firstPoweredProcess = state.process }
             return state.outage.take()
         }
@@ -248,6 +251,7 @@ package final class MemberDisk: Sendable {
         self.state.withLock { state in
             state.outage = seed
             state.isLosingPower = true
+            state.readLog.cancelExpectedStart()
             state.lastLoss = nil
             state.untestedFiles = []
         }

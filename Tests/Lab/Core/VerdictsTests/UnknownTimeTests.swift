@@ -163,37 +163,47 @@ import Verdicts
         )
     }
 
-    /// An outage of 6 s, and a member whose files the lab reads for 3 s at its exit and 1 s at its start.
-    private func systemWithLargeFiles(restartingAt restart: Int64) -> TimedRun {
+    /// An outage from 2 s to 8 s, and a read of files that begins at 3.9 s; in milliseconds.
+    private func system(readingFor length: Int64?, downtime: Int64?) -> TimedRun {
         var run = self.system(failing: 2_000..<8_000)
-        let changes: [(state: String, time: Int64, readTime: Int64)] = [
-            ("killed", 2_000, 0), ("exited", 5_000, 3_000), ("started", restart, 1_000),
-            ("ready", restart + 50, 0),
-        ]
-        for (state, time, readTime) in changes {
-            let fields = [
-                ("member", "n1"), ("state", state), ("readTime", "\(readTime * Self.millisecond)"),
-            ]
-            run.event("member", fields, at: time)
-        }
+        var fields = [("member", "n1")]
+        if let length { fields.append(("length", "\(length * Self.millisecond)")) }
+        if let downtime { fields.append(("downtime", "\(downtime * Self.millisecond)")) }
+        run.event("fileRead", fields, at: 3_900)
         return run
     }
 
-    @Test(arguments: [
-        (Int64(7_900), RunStatus.inconclusive), (9_000, .inconclusive), (13_000, .violated),
-    ])
+    private static let reads: [(length: Int64?, downtime: Int64?, status: RunStatus)] = [
+        (4_000, 0, .inconclusive), (4_000, 2_000, .inconclusive), (nil, 0, .inconclusive),
+        (4_000, 5_000, .violated), (4_000, nil, .violated), (nil, nil, .violated),
+    ]
+
+    @Test(arguments: reads)
     func `an outage is in doubt if the member could have run without the read of its files`(
-        restart: Int64,
+        length: Int64?,
+        downtime: Int64?,
         status: RunStatus
     ) throws {
-        var run = self.systemWithLargeFiles(restartingAt: restart)
+        var run = self.system(readingFor: length, downtime: downtime)
         // A delay during the read counts only once.
         run.event("delay", [("place", "client c1"), ("length", "450000000")], at: 7_000)
         #expect(try self.results(run, .writeOutage, 1_700, 5_000) == [.violated, status])
     }
 
+    @Test func `a read of files after the load delays the final heal`() {
+        var run = self.system(readingFor: 4_000, downtime: 60_000)
+        run.event("loadEnd", [], at: 5_000)
+        #expect(run.course.startDelays == [5_000 * Self.millisecond..<7_900 * Self.millisecond])
+    }
+
+    @Test func `an outage is in doubt if the lab has lost the record of its delays`() throws {
+        var run = self.system(failing: 2_000..<8_000)
+        run.event("doubt", [("reason", "labFailure"), ("text", "No delays.")], at: 9_000)
+        #expect(try self.results(run, .writeOutage, 5_000) == [.inconclusive])
+    }
+
     @Test func `requests that fail while the lab reads files violate no limit`() {
-        let run = self.systemWithLargeFiles(restartingAt: 7_900)
+        let run = self.system(readingFor: 4_000, downtime: 0)
         // Of all requests, 30% fail, and 10% outside the read.
         let statuses: [String: RunStatus] = ["5%": .violated, "20%": .inconclusive, "35%": .holds]
         for (limit, status) in statuses {

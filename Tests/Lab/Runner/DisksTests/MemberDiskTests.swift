@@ -126,7 +126,7 @@ import Testing
         let writing = plan("make('log', b'data'); sync_directory()")
         let member = try await disk.start(writing, directories: [directory])
         try #require(await member.wait() == .exited(0))
-        #expect(try #require(disk.readTime) > 10_000_000)
+        #expect(disk.readLog.lastLength > 10_000_000)
         // It exits with the number of bytes that it has made durable.
         let script = """
             log = os.open('log', os.O_RDONLY)

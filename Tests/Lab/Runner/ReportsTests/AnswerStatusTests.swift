@@ -176,13 +176,12 @@ import Verdicts
         throws
     {
         var run = try self.run()
-        var start = MemberStateEvent(.started, of: "n2")
-        start.readTime = 1_000_000_000
-        run.add(start, at: 8_400)
+        let read = FileRead(start: 7_400_000_000, length: 1_000_000_000, downtime: 0)
+        run.add(FileReadEvent(read, of: "n2"), at: 7_400)
         let answer = try self.answer(.maintenance, run, hang: 7_000..<8_500)
         #expect(!answer.text.contains("Writes stop for longer"), "\(answer.text)")
         let opening = run.report(hang: 7_000..<8_500).reviewLines
-        #expect(opening.contains { $0.contains("1.00 s to read the members' files") })
+        #expect(opening.contains { $0.contains("1.00 s to read their files") })
     }
 
     @Test func `an outage that exceeds the timeout within its error is only a doubt`() throws {

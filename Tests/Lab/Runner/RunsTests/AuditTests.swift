@@ -55,6 +55,22 @@ import Verdicts
         #expect(Symptom.all(in: judgement).map(\.name) == symptoms)
     }
 
+    @Test(arguments: [("move-leader db2", ["no-recovery"]), ("replace db2", [])])
+    func `a system must recover from a failed hand-over, but not from a failed replacement`(
+        step: String,
+        symptoms: [String]
+    ) throws {
+        var history = History()
+        history.header = [.init("system", "toy")]
+        var record = FaultRecord(id: 1, fault: try Fault(parsing: step), requestedStart: 1)
+        record.outcome = .ineffective
+        let judgement = Judgement(
+            course: RunCourse(of: history, faults: [record]),
+            outcome: CheckOutcome(undecided: [Undecided(.noRecovery, "No recovery.")])
+        )
+        #expect(Symptom.all(in: judgement).map(\.name) == symptoms)
+    }
+
     /// etcd 3.4 does not check the permissions of every request.
     @Test func `an anomaly is a symptom, and changes no verdict`() async throws {
         let shell = try Shell(experiment: "audit: true\nduration: 3s", cluster: "secure")

@@ -44,10 +44,6 @@ import Verdicts
             $0.event.state == .exited
         }
         #expect(try #require(faults[0].effectiveStart) < #require(exit).time)
-        let start = try shell.history().events(of: MemberStateEvent.self).last {
-            $0.event.state == .started
-        }
-        #expect(exit?.event.readTime != nil && start?.event.readTime != nil)
     }
 
     @Test func `etcd without fsync loses acknowledged writes, and finding that needs no root`()

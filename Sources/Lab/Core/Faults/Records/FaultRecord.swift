@@ -37,6 +37,8 @@ public struct ProbeResult: Codable, Hashable, Sendable {
 
     /// The name of the failed probe of a fault that could not be undone.
     public static let undoName = "undoing"
+    /// The name of the probe of a step that failed or was interrupted before it could be probed.
+    package static let resultName = "result"
 
     /// Whether it observed what it is about; one that did not is neither good nor bad news.
     public var wasAsked: Bool {

@@ -52,6 +52,7 @@ extension RunCourse {
 
     package func harnessDoubt(during time: Range<Int64> = Int64.min..<Int64.max) -> String? {
         if self.longDelay != nil { return "The lab itself was delayed." }
+        if self.hasLabFailure { return "A part of the lab failed." }
         if self.faults.contains(where: {
             $0.earlyEnd != nil && $0.window(until: self.duration).overlaps(time)
         }) {

@@ -30,6 +30,7 @@ actor PowerLossDriver: FaultDriver {
         try await self.silencePeerLinks(fault)
         for (index, member) in fault.action.members.enumerated() {
             self.disks[member]?.cutPower(seed: fault.seed &+ UInt64(index))
+            if let duration = fault.duration { self.disks[member]?.expectStart(in: duration) }
         }
         let killing = await Task { try await self.kill.apply(fault) }.result
         let outcomes = self.disks.mapValues { disk in Result { try disk.takePowerLoss() } }

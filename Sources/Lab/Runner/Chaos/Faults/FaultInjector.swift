@@ -167,7 +167,7 @@ package actor FaultInjector {
         let applied = MonotonicClock.now()
         let start = await self.fault(id)?.driver.effectiveStart() ?? applied
         self.update(id) { $0.record.effectiveStart = start }
-        self.scheduleEnd(id)
+        self.scheduleEnd(id, since: start)
         await self.probe(id, .during)
         self.update(id) { $0.isProbed = true }
         guard let fault = self.fault(id) else { return }
@@ -184,11 +184,12 @@ package actor FaultInjector {
     }
 
     /// Heals a fault when its duration is over or its driver says so, unless a heal comes first.
-    private func scheduleEnd(_ id: Int) {
+    private func scheduleEnd(_ id: Int, since start: Int64) {
         guard let fault = self.fault(id) else { return }
         let expiry = Task { [weak self] in
             if let duration = fault.duration {
-                guard (try? await Task.sleep(for: duration)) != nil else { return }
+                let rest = duration - .nanoseconds(MonotonicClock.now() - start)
+                guard (try? await Task.sleep(for: max(.zero, rest))) != nil else { return }
             } else {
                 guard (try? await fault.driver.awaitEnd(of: fault)) == true else { return }
             }
@@ -215,7 +216,7 @@ package actor FaultInjector {
             }
             let result = ProbeResult(
                 phase: .during,
-                name: "result",
+                name: ProbeResult.resultName,
                 passed: false,
                 detail: "\(cause)"
             )

@@ -56,8 +56,6 @@ package struct MemberEvent: Codable, Hashable, Sendable {
     package var detail: String?
     /// For `started`, the position in the member's log at which the process's output begins.
     package var logOffset: Int?
-    /// For `started` and `exited`, the time for which the lab read the member's files first, in nanoseconds.
-    package var readTime: Int64?
     /// For `killed`, the signal that was sent; for `exited`, the one that ended the process.
     package var signal: Int32?
     /// For `exited` without a signal.

@@ -1,6 +1,7 @@
 import Clusters
 import ClusterModel
 package import Disks
+package import Faults
 import Glibc
 package import LabPlatform
 import Platform
@@ -83,6 +84,7 @@ package actor ProcessLauncher {
     private var notifySockets: [String: NotifySocket] = [:]
     private let guardian: Guardian?
     private var isEnded = false
+    private var fileReadsOfRemovedMembers: [String: [FileRead]] = [:]
     var hasBackoff = false
 
     /// A launcher without units.
@@ -122,6 +124,7 @@ package actor ProcessLauncher {
         guard self.members[member] != nil else { return }
         try await self.destroy(member)
         self.notifySockets.removeValue(forKey: member)?.close()
+        self.fileReadsOfRemovedMembers[member] = self.fileReads[member]
         self.members[member] = nil
         self.names.removeAll { $0 == member }
     }
@@ -144,6 +147,12 @@ package actor ProcessLauncher {
     }
 
     package func disk(of name: String) -> MemberDisk? { self.members[name]?.storage?.disk }
+
+    /// The lab's reads of each member's files.
+    package var fileReads: [String: [FileRead]] {
+        let current = self.members.compactMapValues { $0.storage?.disk.readLog.reads }
+        return self.fileReadsOfRemovedMembers.merging(current, uniquingKeysWith: +)
+    }
 
     /// The files that a member's last power loss did not test, each as `MEMBER/PATH`.
     package func untestedFiles(of name: String) -> [String] {
@@ -207,6 +216,8 @@ package actor ProcessLauncher {
         _ = await (try self.managed(name)).launching?.result
         let hasExited = self.members[name]?.child?.exitStatus != nil
         if hasExited, self.disk(of: name)?.isLosingPower == true {
+            // The caller may be an operation that brings the member back.
+            self.disk(of: name)?.expectStart(in: .zero)
             await self.members[name]?.watching?.value
         }
     }
@@ -271,15 +282,13 @@ extension ProcessLauncher {
         self.guardian?.watch(group: child.pid)
         if managed.namespace != nil { await NetworkNamespace.awaitProgram(of: child) }
         let tree = ProcessTree(child.identity, id: id, guardian: self.guardian)
-        let readTime = managed.storage?.disk.readTime
-        let startedAt = now + (readTime ?? 0)
+        let startedAt = now + (managed.storage?.disk.readLog.lastLength ?? 0)
         self.members[name]?.startedAt = startedAt
         self.members[name]?.child = child
         self.members[name]?.tree = tree
         let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
         var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
         started.logOffset = logOffset
-        started.readTime = readTime
         // Its first lines may have been sent already.
         if managed.isService { started.time = startedAt }
         self.broadcast.send(started)
@@ -293,12 +302,23 @@ extension ProcessLauncher {
         self.members[name]?.watching = Task {
             let exit = await child.wait()
             await self.endDescendants(of: name, child, tree)
-            await managed.storage?.disk.processEnded()
+            let readTime = await self.releaseDisk(of: name)
             if let output { await self.drain(name, output) }
-            self.ended(name, child, exit)
+            self.ended(name, child, exit, downFor: readTime)
         }
         Task { await self.watchForFreezes(name, child) }
         if let limit = managed.service.unit.timeoutStart { self.expectReady(name, child, limit) }
+    }
+
+    /// Tells a member's disk of its exit, and returns the time that this took: seconds at a power loss with large files.
+    private func releaseDisk(of name: String) async -> Duration {
+        guard let managed = self.members[name], let disk = managed.storage?.disk else {
+            return .zero
+        }
+        if !managed.isHeld { disk.expectStart(in: managed.service.unit.restartDelay) }
+        let start = ContinuousClock.now
+        await disk.processEnded()
+        return start.duration(to: .now)
     }
 
     /// Ends a process that does not become ready in time; its restart policy then decides.
@@ -389,15 +409,18 @@ extension ProcessLauncher {
         }
     }
 
-    private func ended(_ name: String, _ child: ChildProcess, _ exit: ProcessExit) {
+    private func ended(
+        _ name: String,
+        _ child: ChildProcess,
+        _ exit: ProcessExit,
+        downFor downtime: Duration
+    ) {
         self.guardian?.forget(group: child.pid)
         guard let managed = self.members[name], managed.child === child else { return }
         self.members[name]?.lastExit = exit.description
         self.members[name]?.child = nil
         self.members[name]?.tree = nil
-        var exited = MemberEvent(exit: exit, of: name, pid: child.pid)
-        exited.readTime = managed.storage?.disk.readTime
-        self.broadcast.send(exited)
+        self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
         if managed.state == .stopping {
             self.members[name]?.state = .stopped
         } else if managed.isHeld || self.isEnded
@@ -406,11 +429,11 @@ extension ProcessLauncher {
             self.members[name]?.state = exit.isClean ? .stopped : .failed
             self.tell(.failed, name, detail: managed.isHeld ? "held down" : exit.description)
         } else {
-            self.scheduleRestart(name, managed)
+            self.scheduleRestart(name, managed, downFor: downtime)
         }
     }
 
-    private func scheduleRestart(_ name: String, _ managed: Managed) {
+    private func scheduleRestart(_ name: String, _ managed: Managed, downFor downtime: Duration) {
         let unit = managed.service.unit
         if let limit = unit.startLimit, managed.eviction == nil {
             let window = MonotonicClock.now() - limit.interval.nanoseconds
@@ -425,7 +448,7 @@ extension ProcessLauncher {
         }
         self.members[name]?.state = .waiting
         self.tell(.waiting, name)
-        let delay = self.nextRestartDelay(of: name, managed)
+        let delay = max(.zero, self.nextRestartDelay(of: name, managed) - downtime)
         self.members[name]?.restarting = Task {
             guard (try? await Task.sleep(for: delay)) != nil else { return }
             await self.restartAfterDelay(name)

@@ -168,7 +168,11 @@ package final class RunSupervision: Sendable {
         for var record in (try? await self.client.status())?.activeFaults ?? []
         where !recorded.contains(record.id) {
             record.probes.append(
-                ProbeResult(phase: .during, name: "result", preventedBy: "the run was interrupted")
+                ProbeResult(
+                    phase: .during,
+                    name: ProbeResult.resultName,
+                    preventedBy: "the run was interrupted"
+                )
             )
             await self.events.take(record)
         }
@@ -178,7 +182,8 @@ package final class RunSupervision: Sendable {
     func recordDelays(since start: Int64) async {
         let recorder = self.session.recorder
         do {
-            guard case .delays(let delays) = try await self.client.send(.delays) else { return }
+            guard case .delays(let delays, let fileReads) = try await self.client.send(.delays)
+            else { return }
             self.session.record(
                 delays.map {
                     LabDelay(
@@ -189,8 +194,20 @@ package final class RunSupervision: Sendable {
                 },
                 since: start
             )
+            self.record(fileReads ?? [:], since: start)
         } catch {
             recorder.doubt(.labFailure, "The supervisor's delays could not be retrieved: \(error).")
+        }
+    }
+
+    private func record(_ fileReads: [String: [FileRead]], since start: Int64) {
+        let recorder = self.session.recorder
+        for (member, reads) in fileReads.sorted(by: { $0.key < $1.key }) {
+            for var read in reads {
+                read.start -= recorder.clock.origin
+                guard read.start >= start else { continue }
+                recorder.record(FileReadEvent(read, of: member), at: read.start)
+            }
         }
     }
 }

@@ -194,7 +194,6 @@ actor RunEvents {
         var change = MemberStateEvent(state, of: event.member)
         (change.pid, change.signal, change.detail) = (event.pid, event.signal, event.detail)
         change.isExternal = event.isExternal ?? false
-        change.readTime = event.readTime
         self.recorder.record(change, at: event.time - self.recorder.clock.origin)
     }
 

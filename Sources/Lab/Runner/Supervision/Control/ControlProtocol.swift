@@ -67,8 +67,8 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case files([String])
     case fault(FaultRecord)
     case faults([FaultRecord])
-    /// The lab's own delays, their times on the monotonic clock.
-    case delays([LabDelay])
+    /// The lab's own delays and its reads of each member's files, their times on the monotonic clock.
+    case delays([LabDelay], fileReads: [String: [FileRead]]?)
     case containers([ContainerRecord])
     /// Nil if the member did not answer.
     case roundTrip(Duration?)

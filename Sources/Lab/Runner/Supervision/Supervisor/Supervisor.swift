@@ -291,7 +291,8 @@ extension Supervisor {
         case .delays:
             let apiDelays = await self.faults.apiserverLinks?.delays ?? []
             return .delays(
-                await self.roster.fabric.delays.delays + self.observer.delays + apiDelays
+                await self.roster.fabric.delays.delays + self.observer.delays + apiDelays,
+                fileReads: await self.roster.launchers.processes?.fileReads
             )
         case .mappedFiles:
             var files: [String] = []

@@ -161,7 +161,7 @@ import Testing
         try Self.write(cluster, in: shell)
         let result = try await shell.tern("run", "try.yaml")
         #expect(result.status == 2, "\(result.output)\(result.errors)")
-        #expect(result.output.contains("db1 exited"))
+        #expect(result.output.contains("db1 exited") && !result.output.contains("(result)"))
     }
 
     @Test func `a run holds through a rolling restart and a damaged spare`() async throws {
