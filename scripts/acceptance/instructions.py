@@ -11,7 +11,7 @@ from wire_encoding import field, message
 
 KEY = b"\x0a\x0ckey000000000"
 PUT = KEY + b"\x12\x80\x02" + b"v" * 256
-REQUESTS = {"put": ("Put", PUT), "linearizable read": ("Range", KEY), "serializable read": ("Range", KEY + b"\x38\x01")}
+READS = {"linearizable read": KEY, "serializable read": KEY + b"\x38\x01"}
 WATCHERS = 100
 LISTED_KEYS = 100
 # The number of that field of a RangeRequest.
@@ -69,6 +69,11 @@ def dumped(member: Member) -> int:
     return int(total.group(1))
 
 
+def commit_backend(member: Member, revision: int) -> None:
+    """Forces a commit by a physical compaction; each call needs a higher revision."""
+    load(member, "Compact", message({1: revision, 2: True}), 1, 1)
+
+
 def per_event(member: Member, events: int) -> float:
     """The instructions of a put with its events, divided by its watchers, which share one stream."""
     body = member.directory / "watchers"
@@ -90,8 +95,7 @@ def per_listed_key(member: Member, lists: int) -> dict[str, float]:
     """The instructions for each key of a list, whose values of 2 KiB are read from the backend's file."""
     puts = (field(2, field(2, message({1: b"list/%d" % number, 2: b"v" * 2048}))) for number in range(LISTED_KEYS))
     load(member, "Txn", b"".join(puts), 1, 1)
-    # A physical compaction commits.
-    load(member, "Compact", message({1: 2, 2: True}), 1, 1)
+    commit_backend(member, revision=3)
     requests = {"listed value": {}, "listed key alone": {KEYS_ONLY: True}}
     return {name: counted([member], "Range", message({1: b"list/", 2: b"list0", **options}), lists, in_flight=1)
             / (lists * LISTED_KEYS) for name, options in requests.items()}
@@ -115,7 +119,11 @@ def under_callgrind(binary: str, size: int, *flags: str) -> Iterator[list[Member
 def measure(binary: str, count: int) -> dict[str, float]:
     """The instructions for one request of each load."""
     with under_callgrind(binary, 1) as members:
-        figures = {name: counted(members, *request, count) / count for name, request in REQUESTS.items()}
+        figures = {"put": counted(members, "Put", PUT, count) / count}
+        # A read costs a tenth more after the commit, which a timer would otherwise start during the count.
+        commit_backend(members[0], revision=2)
+        for name, request in READS.items():
+            figures[name] = counted(members, "Range", request, count) / count
         figures["watch event"] = per_event(members[0], 2 * count)
         figures.update(per_listed_key(members[0], max(1, count // LISTED_KEYS)))
     # With one request in flight and few heartbeats, the count depends little on the machine's speed.
