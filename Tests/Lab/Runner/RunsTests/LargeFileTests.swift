@@ -18,7 +18,8 @@ struct LargeFileTests {
           name: toy
           client: [cat]
           services:
-            - {name: db, members: 1, command: [sh, server], restart: always, ready: {output: serving}}
+            - {name: db, members: 1, command: [sh, server], restart: POLICY, ready: {output: serving}}
+            - {name: spare, members: 1, command: [sh, -c, "echo serving; exec sleep 1000"], ready: {output: serving}}
         """
 
     private static let server = """
@@ -30,15 +31,21 @@ struct LargeFileTests {
 
     private static let downtime: Int64 = 2_000_000_000
 
-    private func shell(duration: String, fault: String) async throws -> Shell {
+    private func shell(
+        duration: String,
+        fault: String,
+        then laterSteps: [String] = [],
+        restart policy: String = "always"
+    ) async throws -> Shell {
+        let steps = ["{at: 500ms, fault: \(fault)}"] + laterSteps
         let experiment = """
             workload: none
             program: {command: [sleep, "1000"]}
             duration: \(duration)
-            schedule: [{at: 500ms, fault: \(fault)}]
+            schedule: [\(steps.joined(separator: ", "))]
             """
         let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
-        try shell.write(Self.cluster, to: "toy.yaml")
+        try shell.write(Self.cluster.replacing("POLICY", with: policy), to: "toy.yaml")
         try shell.write(Self.server + "\n", to: "server")
         let filling = try await BuiltTool.run(
             "/bin/dd",
@@ -51,7 +58,7 @@ struct LargeFileTests {
     @Test(arguments: ["power-loss db1, for: 2s", "power-loss db1"])
     func `the planned downtime includes the read`(_ fault: String) async throws {
         let shell = try await self.shell(duration: "8s", fault: fault)
-        _ = try await shell.tern("run", "try.yaml")
+        try await shell.succeed("run", "try.yaml")
         let history = try shell.history()
         let changes = history.events(of: MemberStateEvent.self)
         // The exit is reported when the files have been read.
@@ -63,7 +70,28 @@ struct LargeFileTests {
         #expect((1...Self.downtime).contains(try #require(read.downtime)))
     }
 
-    @Test func `a run that is interrupted before the member starts records the read`() async throws {
+    @Test func `the read delays no member that has no restart policy`() async throws {
+        let shell = try await self.shell(duration: "4s", fault: "power-loss db1", restart: "no")
+        try await shell.succeed("run", "try.yaml")
+        let reads = try shell.history().events(of: FileReadEvent.self)
+        #expect(try #require(reads.first).event.read.downtime == nil)
+    }
+
+    @Test func `a fault on another member does not wait for the read`() async throws {
+        // One of these is due during the read. A command that waits sets the read's downtime to that moment.
+        let pauses = [600, 750, 900].map { "{at: \($0)ms, fault: pause spare1, for: 2s}" }
+        let shell = try await self.shell(
+            duration: "8s",
+            fault: "power-loss db1, for: 5s",
+            then: pauses
+        )
+        try await shell.succeed("run", "try.yaml")
+        let read = try #require(shell.history().events(of: FileReadEvent.self).first).event.read
+        #expect(try #require(read.downtime) > Self.downtime)
+    }
+
+    @Test func `a run that is interrupted before the member starts records the read`() async throws
+    {
         let shell = try await self.shell(duration: "2m", fault: "power-loss db1, for: 1m")
         let run = try await shell.start("run", "try.yaml")
         let hasExited = try await eventually {

@@ -25,6 +25,10 @@ extension FaultInjector {
     /// The state of a member that has no process and gets none by itself; otherwise nil.
     func absence(of member: String) async -> String? {
         guard self.exists(member) else { return "removed" }
+        // Every fault asks about all members, and must not wait while the lab reads the files of one.
+        if let launcher = await self.units.launcher(of: member) {
+            return try? await launcher.expectedAbsence(of: member)
+        }
         return try? await self.units.absence(of: member)
     }
 

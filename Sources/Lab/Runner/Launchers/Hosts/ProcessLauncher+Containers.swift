@@ -42,13 +42,11 @@ extension ProcessLauncher {
     }
 
     /// Counts the exit of a member towards its back-off, and returns the wait before its restart.
-    func nextRestartDelay(of name: String, _ managed: Managed) -> Duration {
+    func restartDelay(of managed: Managed, advancing backoff: inout RestartBackoff) -> Duration {
         let unitDelay = managed.eviction == nil ? managed.service.unit.restartDelay : .zero
         guard self.hasBackoff else { return unitDelay }
         let byProbe = if case .probe = managed.eviction { true } else { false }
-        var backoff = managed.backoff
         let delay = backoff.delay(afterExitAt: .nanoseconds(MonotonicClock.now()), byProbe: byProbe)
-        self.members[name]?.backoff = backoff
         return max(delay, unitDelay)
     }
 }

@@ -18,7 +18,14 @@ extension ProcessLauncher: Host {
 
     package func absence(of member: String) async throws -> String? {
         try await self.settle(member)
-        let state = try self.managed(member).state
+        return try self.expectedAbsence(of: member)
+    }
+
+    /// What `absence` will return, without the wait for a start or a power loss in progress.
+    package func expectedAbsence(of member: String) throws -> String? {
+        let managed = try self.managed(member)
+        let state =
+            managed.exitInPowerLoss.map { self.state(of: managed, after: $0) } ?? managed.state
         return state == .stopped || state == .failed ? state.rawValue : nil
     }
 

@@ -64,6 +64,11 @@ package actor ProcessLauncher {
         var statusText: String?
 
         var isService: Bool { self.readiness != nil && !self.isMember }
+
+        /// The exit that `state` does not show yet, because a power loss is still reading the files.
+        var exitInPowerLoss: ProcessExit? {
+            self.storage?.disk.isLosingPower == true ? self.child?.exitStatus : nil
+        }
     }
 
     var members: [String: Managed] = [:]
@@ -214,8 +219,7 @@ package actor ProcessLauncher {
     /// Waits until the member is not in the middle of being executed, or of a power loss.
     func settle(_ name: String) async throws {
         _ = await (try self.managed(name)).launching?.result
-        let hasExited = self.members[name]?.child?.exitStatus != nil
-        if hasExited, self.disk(of: name)?.isLosingPower == true {
+        if self.members[name]?.exitInPowerLoss != nil {
             // The caller may be an operation that brings the member back.
             self.disk(of: name)?.expectStart(in: .zero)
             await self.members[name]?.watching?.value
@@ -302,7 +306,7 @@ extension ProcessLauncher {
         self.members[name]?.watching = Task {
             let exit = await child.wait()
             await self.endDescendants(of: name, child, tree)
-            let readTime = await self.releaseDisk(of: name)
+            let readTime = await self.releaseDisk(of: name, after: exit)
             if let output { await self.drain(name, output) }
             self.ended(name, child, exit, downFor: readTime)
         }
@@ -311,11 +315,14 @@ extension ProcessLauncher {
     }
 
     /// Tells a member's disk of its exit, and returns the time that this took: seconds at a power loss with large files.
-    private func releaseDisk(of name: String) async -> Duration {
+    private func releaseDisk(of name: String, after exit: ProcessExit) async -> Duration {
         guard let managed = self.members[name], let disk = managed.storage?.disk else {
             return .zero
         }
-        if !managed.isHeld { disk.expectStart(in: managed.service.unit.restartDelay) }
+        if self.state(of: managed, after: exit) == .waiting {
+            var backoff = managed.backoff
+            disk.expectStart(in: self.restartDelay(of: managed, advancing: &backoff))
+        }
         let start = ContinuousClock.now
         await disk.processEnded()
         return start.duration(to: .now)
@@ -383,7 +390,7 @@ extension ProcessLauncher {
     /// Takes a notification as `NotifyAccess=main` does: only from the member's own process.
     private func hear(_ name: String, _ notification: Notification) async {
         // The program may speak before its start has come back from the spawning thread.
-        try? await self.settle(name)
+        _ = await self.members[name]?.launching?.result
         guard let child = self.members[name]?.child, child.pid == notification.sender else {
             return
         }
@@ -421,16 +428,20 @@ extension ProcessLauncher {
         self.members[name]?.child = nil
         self.members[name]?.tree = nil
         self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
-        if managed.state == .stopping {
-            self.members[name]?.state = .stopped
-        } else if managed.isHeld || self.isEnded
-            || managed.eviction == nil && !managed.service.unit.restart.applies(to: exit)
-        {
-            self.members[name]?.state = exit.isClean ? .stopped : .failed
+        let state = self.state(of: managed, after: exit)
+        if state == .waiting { return self.scheduleRestart(name, managed, downFor: downtime) }
+        self.members[name]?.state = state
+        if managed.state != .stopping {
             self.tell(.failed, name, detail: managed.isHeld ? "held down" : exit.description)
-        } else {
-            self.scheduleRestart(name, managed, downFor: downtime)
         }
+    }
+
+    /// The state that follows an exit: `waiting` if the member is to be restarted.
+    func state(of managed: Managed, after exit: ProcessExit) -> MemberState {
+        if managed.state == .stopping { return .stopped }
+        let isWanted = managed.eviction != nil || managed.service.unit.restart.applies(to: exit)
+        if isWanted, !managed.isHeld, !self.isEnded { return .waiting }
+        return exit.isClean ? .stopped : .failed
     }
 
     private func scheduleRestart(_ name: String, _ managed: Managed, downFor downtime: Duration) {
@@ -448,7 +459,9 @@ extension ProcessLauncher {
         }
         self.members[name]?.state = .waiting
         self.tell(.waiting, name)
-        let delay = max(.zero, self.nextRestartDelay(of: name, managed) - downtime)
+        var backoff = managed.backoff
+        let delay = max(.zero, self.restartDelay(of: managed, advancing: &backoff) - downtime)
+        self.members[name]?.backoff = backoff
         self.members[name]?.restarting = Task {
             guard (try? await Task.sleep(for: delay)) != nil else { return }
             await self.restartAfterDelay(name)
