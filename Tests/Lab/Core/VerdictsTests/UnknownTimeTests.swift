@@ -196,10 +196,12 @@ import Verdicts
         #expect(run.course.startDelays == [5_000 * Self.millisecond..<7_900 * Self.millisecond])
     }
 
-    @Test func `an outage is in doubt if the lab has lost the record of its delays`() throws {
+    @Test func `an outage is in doubt if the lab has lost the record of its delays`() {
         var run = self.system(failing: 2_000..<8_000)
         run.event("doubt", [("reason", "labFailure"), ("text", "No delays.")], at: 9_000)
-        #expect(try self.results(run, .writeOutage, 5_000) == [.inconclusive])
+        // A set pools no samples of an Inconclusive run.
+        let limit = TimeLimit(subject: .writeOutage, limit: 5_000 * Self.millisecond)
+        #expect(limit.check(run.course).status == .inconclusive)
     }
 
     @Test func `requests that fail while the lab reads files violate no limit`() {

@@ -184,6 +184,15 @@ import Verdicts
         #expect(opening.contains { $0.contains("1.00 s to read their files") })
     }
 
+    @Test func `the time of a restore names the part in which the lab read the files`() throws {
+        var run = try self.run()
+        #expect(try !self.answer(.restore, run).text.contains("the lab's reading"))
+        let read = FileRead(start: 9_050_000_000, length: 40_000_000, downtime: 0)
+        run.add(FileReadEvent(read, of: "n2"), at: 9_050)
+        let text = try self.answer(.restore, run).text
+        #expect(text.contains("up to 40.0 ms shorter without the lab's reading"), "\(text)")
+    }
+
     @Test func `an outage that exceeds the timeout within its error is only a doubt`() throws {
         let index = try #require(Self.steps.firstIndex { $0.topic == .upgrade })
         let start = 1_000 * Int64(index + 1)

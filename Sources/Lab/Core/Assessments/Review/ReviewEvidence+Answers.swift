@@ -246,7 +246,7 @@ extension ReviewEvidence {
             self.hasData ? self.assessment.databaseSize.map { Figures.decimalBytes($0.first) } : nil
         draft.figures = [
             "A restore of \(size ?? "a nearly empty database") takes \(SpanText.rounded(time)), until the first write succeeds.",
-            self.startTime(within: time), self.loss(in: outcome),
+            self.startTime(within: time), self.readTime(within: time), self.loss(in: outcome),
         ]
         draft.command = self.hasData ? nil : self.command(adding: "--data backup.db")
         return draft
@@ -262,6 +262,15 @@ extension ReviewEvidence {
         guard let start = starts.min(), 2 * (end - start) > time else { return nil }
         return
             "Of that, \(SpanText.rounded(end - start)) passes after the first member is started again."
+    }
+
+    /// The part of a restore in which the lab read the new files, if that is over a tenth of it.
+    private func readTime(within time: Int64) -> String? {
+        guard let start = self.trials(.restore).first?.fault.requestedStart else { return nil }
+        let read = self.course.startDelays.parts(of: start..<start + time).length
+        guard 10 * read > time else { return nil }
+        return
+            "The restore would be up to \(SpanText.rounded(read)) shorter without the lab's reading of the files."
     }
 
     private func loss(in outcome: RestoreOutcome) -> String {
