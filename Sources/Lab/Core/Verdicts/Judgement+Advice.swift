@@ -29,14 +29,16 @@ extension Judgement {
         }
         guard causes.isEmpty else { return causes }
         if let failed = self.firstFailedStep, failed.isOperation {
-            let logs =
-                failed.resolved.count == 1 ? "logs/\(failed.resolved[0]).log" : "the members' logs"
+            let hasOneMember = failed.resolved.count == 1 && !failed.isLeaderTransfer
+            let logs = hasOneMember ? "logs/\(failed.resolved[0]).log" : "the members' logs"
             return ["Next: read the operation's probes in the report, and \(logs)."]
         }
         if !self.course.faults.isEmpty, self.course.faults.allSatisfy(\.wasSkipped) {
             return ["Next: choose a step or a target that changes the cluster."]
         }
-        if self.firstFailedStep != nil || FaultEffects(self.course.faults).doubt != nil {
+        // An interruption also keeps the lab from probing a fault.
+        let lacksEffect = !self.course.isUnfinished && FaultEffects(self.course.faults).doubt != nil
+        if self.firstFailedStep != nil || lacksEffect {
             return [
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]

@@ -51,6 +51,20 @@ import Verdicts
         #expect(judgement.remarks.contains { $0.hasSuffix("logs/s1.log.") })
     }
 
+    @Test func `a failed hand-over may be in the log of any member`() throws {
+        let probe = ProbeResult(phase: .during, name: "s1", passed: false, detail: "does not lead")
+        let remarks = try self.judge("move-leader s1", probes: [probe]).remarks
+        #expect(remarks.contains { $0.hasSuffix("the members' logs.") })
+    }
+
+    @Test func `a fault that an interruption left unprobed does not blame the machine`() throws {
+        let probe = ProbeResult(phase: .during, name: "result", preventedBy: "interrupted")
+        let load = RunPhase.load.event(at: 5)
+        let remarks = try self.judge("kill s1", probes: [probe], events: [load]).remarks
+        let advice = try #require(remarks.first { $0.hasPrefix("Next:") })
+        #expect(!advice.contains("tern doctor"))
+    }
+
     @Test(arguments: [ProbeResult.Phase.before, .during])
     func `a disk fault without a sync does not blame the machine`(phase: ProbeResult.Phase) throws {
         let probe = ProbeResult(phase: phase, name: "disk s1", passed: false, detail: "none")
