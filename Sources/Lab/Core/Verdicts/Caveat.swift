@@ -11,6 +11,7 @@ package struct Caveat: Sendable, Hashable, Codable {
     package struct Kind: RawRepresentable, Sendable, Hashable, Codable {
         package static let omittedSteps = Self(rawValue: "omittedSteps")
         package static let idleSteps = Self(rawValue: "idleSteps")
+        package static let shortenedSteps = Self(rawValue: "shortenedSteps")
         package static let idleProgram = Self(rawValue: "idleProgram")
         package static let delayedStart = Self(rawValue: "delayedStart")
         package static let untestedFiles = Self(rawValue: "untestedFiles")
@@ -49,6 +50,7 @@ extension Judgement {
                 )
             },
             self.omissions.map { Caveat(kind: .omittedSteps, sentence: $0) },
+            self.shortenedSteps,
             MappedFilesEvent.sentence(on: history).map {
                 Caveat(kind: .untestedFiles, sentence: $0)
             },
@@ -69,7 +71,22 @@ extension Judgement {
             kind: .delayedStart,
             sentence:
                 "The lab kept members down for up to \(SpanText.rounded(length)) to read their files,"
-                + " which can add to the times and the failed requests."
+                + " which can change the times and the failed requests."
+        )
+    }
+
+    private var shortenedSteps: Caveat? {
+        let all = FaultDelayEvent.shortenedFaults(
+            in: self.course.history,
+            faults: self.course.faults
+        )
+        guard let (fault, lostTime) = all.max(by: { $0.lostTime < $1.lostTime }) else { return nil }
+        let others =
+            all.count > 1 ? ", and \(Figures.quantity(all.count - 1, "other fault")) too" : ""
+        return Caveat(
+            kind: .shortenedSteps,
+            sentence:
+                "The end of the load shortened the late fault \(fault.title) by \(SpanText.rounded(lostTime))\(others)."
         )
     }
 

@@ -11,6 +11,7 @@ import Verdicts
         arguments: [
             ("kill n1", 0, 1, false), ("kill n1", 0, 9, true), ("pause n1", 9, 9, true),
             ("stop n1", 0, 9, false), ("defrag n1", 0, 9, false), ("defrag n1", 9, 20, true),
+            ("power-loss n1", 0, 9, true),
         ] as [(String, Int64, Int64, Bool)]
     )
     func `the verdict says how late a fault came`(

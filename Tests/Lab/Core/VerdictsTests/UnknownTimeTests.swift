@@ -218,6 +218,36 @@ import Verdicts
         }
     }
 
+    /// The delay does not explain why a fault of 9 s lasts only 4 s.
+    @Test(arguments: [(Int64(4_000), false), (5_000, true), (9_000, false)])
+    func `a late fault that the load cuts short leaves a near limit on failures undecided`(
+        length: Int64,
+        isShortened: Bool
+    ) throws {
+        var run = self.system(failing: 16_000..<20_000)
+        try run.fault("kill n1", ["n1"], 16_000..<20_000)
+        let fault = try #require(run.history.faults.first)
+        let delay = FaultDelayEvent(
+            of: fault,
+            plannedAt: 14_500 * Self.millisecond,
+            lasting: length * Self.millisecond
+        )
+        run.history.events.append(try #require(delay).event(at: fault.start))
+        run.event("loadEnd", [], at: 20_000)
+        // Of all requests, 20% fail, and 25% would have with another second of the fault.
+        let statuses: [String: RunStatus] = [
+            "15%": .violated, "23%": isShortened ? .inconclusive : .holds, "30%": .holds,
+        ]
+        for (limit, status) in statuses {
+            var expectations = Expectations()
+            expectations.linearizable = false
+            expectations.failedRequests = FailureLimit(limit)
+            let judgement = Judgement(of: run.history, held: expectations)
+            #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
+            #expect(judgement.caveats.map(\.kind).contains(.shortenedSteps) == isShortened)
+        }
+    }
+
     @Test func `stalls without a break are an overload`() {
         var run = self.system(failing: 2_000..<8_000)
         for end in stride(from: Int64(2_300), through: 7_000, by: 300) {

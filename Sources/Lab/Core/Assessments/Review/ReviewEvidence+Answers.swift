@@ -268,7 +268,7 @@ extension ReviewEvidence {
     private func readTime(within time: Int64) -> String? {
         guard let start = self.trials(.restore).first?.fault.requestedStart else { return nil }
         let read = self.course.startDelays.parts(of: start..<start + time).length
-        guard 10 * read > time else { return nil }
+        guard read > time / 10 else { return nil }
         return
             "The restore would be up to \(SpanText.rounded(read)) shorter without the lab's reading of the files."
     }

@@ -1,3 +1,5 @@
+import Histories
+import LabEvents
 import Timelines
 
 /// A limit on the share of the load's requests that fail or time out.
@@ -29,7 +31,15 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
         ]
         let limit = Double(self.partsPerMillion) / 1e6
         guard total.share > limit else {
-            return .met(evidence, observed: .share(total))
+            let worstShare = min(1, total.share + self.shareOfLostFaultTime(in: course))
+            guard worstShare > limit, total.requests > 0 else {
+                return .met(evidence, observed: .share(total))
+            }
+            return .undecided(
+                "More requests might have failed, had the end of the load not shortened a fault; raise the duration.",
+                observed: .share(total),
+                evidence: evidence
+            )
         }
         let members = course.failedRequests.members.filter {
             $0.value.failed > 0 && !$0.key.isEmpty
@@ -47,5 +57,14 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
             )
         }
         return violation.doubted(course.harnessDoubt())
+    }
+
+    /// The time that late faults lost at the end of the load, as a share of the load.
+    private func shareOfLostFaultTime(in course: RunCourse) -> Double {
+        let shortened = FaultDelayEvent.shortenedFaults(in: course.history, faults: course.faults)
+        guard !shortened.isEmpty, let end = course.history.events(of: LoadEndEvent.self).last?.time
+        else { return 0 }
+        let load = end - (course.timeline.start(of: .load) ?? 0)
+        return shortened.map { Double($0.lostTime) }.reduce(0, +) / Double(max(1, load))
     }
 }

@@ -21,7 +21,7 @@ extension ProcessLauncher: Host {
         return try self.expectedAbsence(of: member)
     }
 
-    /// What `absence` will return, without the wait for a start or a power loss in progress.
+    /// Like `absence`, but predicts the state after a start or a power loss in progress, instead of waiting.
     package func expectedAbsence(of member: String) throws -> String? {
         let managed = try self.managed(member)
         let state =

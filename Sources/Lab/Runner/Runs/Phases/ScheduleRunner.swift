@@ -75,7 +75,8 @@ final class ScheduleRunner: Sendable {
                     guard isDue else { return }
                     await self.interimReads.read(before: step.fault)
                     guard let record = await self.inject(index) else { return }
-                    self.noteDelay(of: record, plannedAt: start + step.at)
+                    let length = min(step.duration ?? .max, self.duration - step.at)
+                    self.noteDelay(of: record, plannedAt: start + step.at, lasting: length)
                     if let duration = step.duration {
                         await self.awaitEnd(of: record, after: duration, start: start)
                     }
@@ -90,8 +91,13 @@ final class ScheduleRunner: Sendable {
         self.board.finishSchedule()
     }
 
-    private func noteDelay(of record: FaultRecord, plannedAt time: Int64) {
-        guard let delay = FaultDelayEvent(of: record, plannedAt: self.recorder.clock.origin + time)
+    private func noteDelay(
+        of record: FaultRecord,
+        plannedAt time: Int64,
+        lasting length: Int64? = nil
+    ) {
+        let planned = self.recorder.clock.origin + time
+        guard let delay = FaultDelayEvent(of: record, plannedAt: planned, lasting: length)
         else { return }
         self.recorder.record(delay)
     }
