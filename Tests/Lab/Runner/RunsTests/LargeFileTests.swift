@@ -61,12 +61,12 @@ struct LargeFileTests {
         try await shell.succeed("run", "try.yaml")
         let history = try shell.history()
         let changes = history.events(of: MemberStateEvent.self)
-        // The exit is reported when the files have been read.
         let exit = try #require(changes.first { $0.event.state == .exited }).time
         let start = try #require(changes.first { $0.time > exit && $0.event.state == .started })
-        #expect(start.time - exit < Self.downtime)
         let read = try #require(history.events(of: FileReadEvent.self).first).event.read
-        #expect(try read.start + #require(read.length) <= exit)
+        let readEnd = try read.start + #require(read.length)
+        #expect(exit <= read.start, "the exit has its own time, and not that of the clean-up")
+        #expect((0..<Self.downtime).contains(start.time - readEnd))
         #expect((1...Self.downtime).contains(try #require(read.downtime)))
     }
 

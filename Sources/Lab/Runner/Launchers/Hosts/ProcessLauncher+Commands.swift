@@ -34,7 +34,7 @@ extension ProcessLauncher {
             Task {
                 guard (try? await Task.sleep(for: limit)) != nil else { return }
                 if managed.isService, child.exitStatus == nil {
-                    self.broadcast.send(MemberEvent(signal: SIGKILL, to: name, pid: child.pid))
+                    self.send(MemberEvent(signal: SIGKILL, to: name, pid: child.pid))
                 }
                 managed.tree?.signal(SIGKILL)
             }
@@ -71,7 +71,7 @@ extension ProcessLauncher {
         }
         self.members[name]?.isHeld = hold
         if managed.isService { return await self.end(service: name, child, with: number) }
-        self.broadcast.send(MemberEvent(signal: number, to: name, pid: child.pid))
+        self.send(MemberEvent(signal: number, to: name, pid: child.pid))
         if number == SIGKILL {
             managed.tree?.signal(SIGKILL)
             _ = await child.wait()

@@ -29,13 +29,13 @@ extension ProcessLauncher {
         var grace = Duration.zero
         if case .probe(let gracePeriod) = eviction {
             grace = max(gracePeriod, Self.gracePeriodMin)
-            self.broadcast.send(MemberEvent(signal: SIGTERM, to: name, pid: pid))
+            self.send(MemberEvent(signal: SIGTERM, to: name, pid: pid))
             child.signal(SIGTERM)
         }
         Task { [grace] in
             await pollUntil(within: grace) { child.exitStatus != nil }
             guard child.exitStatus == nil else { return }
-            self.broadcast.send(MemberEvent(signal: SIGKILL, to: name, pid: pid))
+            self.send(MemberEvent(signal: SIGKILL, to: name, pid: pid))
             managed.tree?.signal(SIGKILL)
         }
         return true

@@ -16,7 +16,7 @@ extension ProcessLauncher {
                 self.members[name]?.state = .paused
                 var event = MemberEvent(.paused, member: name, pid: child.pid, detail: nil)
                 event.isExternal = true
-                self.broadcast.send(event)
+                self.send(event)
             } else if !isStopped, isReported, managed.state == .paused {
                 self.members[name]?.state = managed.stateBeforePause
                 self.tell(.running, name)

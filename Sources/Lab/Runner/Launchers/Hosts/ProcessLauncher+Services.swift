@@ -160,7 +160,7 @@ extension ProcessLauncher {
         self.members[name]?.isSignalled = true
         let grace = self.members[name]?.service.unit.timeoutStop ?? Self.grace
         for signal in [signal, SIGKILL] where child.exitStatus == nil {
-            self.broadcast.send(MemberEvent(signal: signal, to: name, pid: child.pid))
+            self.send(MemberEvent(signal: signal, to: name, pid: child.pid))
             self.members[name]?.tree?.signal(signal)
             self.members[name]?.tree?.signal(SIGCONT)
             await pollUntil(within: grace, every: .milliseconds(2)) { child.exitStatus != nil }

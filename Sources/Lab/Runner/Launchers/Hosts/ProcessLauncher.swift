@@ -61,6 +61,8 @@ package actor ProcessLauncher {
         /// Whether its latest start is due to `Restart=`.
         var isRestarting = false
         var lastExit: String?
+        /// The time of its latest event, on the monotonic clock.
+        var lastEventTime = Int64.min
         var statusText: String?
 
         var isService: Bool { self.readiness != nil && !self.isMember }
@@ -228,7 +230,12 @@ package actor ProcessLauncher {
 
     func tell(_ kind: MemberEvent.Kind, _ name: String, detail: String? = nil) {
         let pid = self.members[name]?.child?.pid
-        self.broadcast.send(MemberEvent(kind, member: name, pid: pid, detail: detail))
+        self.send(MemberEvent(kind, member: name, pid: pid, detail: detail))
+    }
+
+    func send(_ event: MemberEvent) {
+        self.members[event.member]?.lastEventTime = event.time
+        self.broadcast.send(event)
     }
 
     private static func snapshot(_ managed: Managed) -> MemberSnapshot {
@@ -295,7 +302,7 @@ extension ProcessLauncher {
         started.logOffset = logOffset
         // Its first lines may have been sent already.
         if managed.isService { started.time = startedAt }
-        self.broadcast.send(started)
+        self.send(started)
         if let output, let readiness = managed.readiness {
             // A readiness check is not one of the service's processes.
             plan.environment?[ProcessTree.variable] = nil
@@ -304,14 +311,20 @@ extension ProcessLauncher {
             self.becomeReady(name)
         }
         self.members[name]?.watching = Task {
-            let exit = await child.wait()
+            let (exit, time) = await Self.awaitExit(of: child)
             await self.endDescendants(of: name, child, tree)
             let readTime = await self.releaseDisk(of: name, after: exit)
             if let output { await self.drain(name, output) }
-            self.ended(name, child, exit, downFor: readTime)
+            self.ended(name, child, exit, at: time, downFor: readTime)
         }
         Task { await self.watchForFreezes(name, child) }
         if let limit = managed.service.unit.timeoutStart { self.expectReady(name, child, limit) }
+    }
+
+    /// Runs outside the actor, so that the time of an exit does not wait for it.
+    @concurrent
+    private static func awaitExit(of child: ChildProcess) async -> (ProcessExit, time: Int64) {
+        (await child.wait(), MonotonicClock.now())
     }
 
     /// Tells a member's disk of its exit, and returns the time that this took: seconds at a power loss with large files.
@@ -420,6 +433,7 @@ extension ProcessLauncher {
         _ name: String,
         _ child: ChildProcess,
         _ exit: ProcessExit,
+        at time: Int64,
         downFor downtime: Duration
     ) {
         self.guardian?.forget(group: child.pid)
@@ -427,7 +441,10 @@ extension ProcessLauncher {
         self.members[name]?.lastExit = exit.description
         self.members[name]?.child = nil
         self.members[name]?.tree = nil
-        self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
+        var exited = MemberEvent(exit: exit, of: name, pid: child.pid)
+        // The clean-up may have taken seconds. A service's exit must follow its last lines, which were read meanwhile.
+        if !managed.isService { exited.time = max(time, managed.lastEventTime + 1) }
+        self.send(exited)
         let state = self.state(of: managed, after: exit)
         if state == .waiting { return self.scheduleRestart(name, managed, downFor: downtime) }
         self.members[name]?.state = state
