@@ -39,11 +39,6 @@ import Verdicts
         #expect(faults.map(\.outcome) == [.effective, .effective])
         let details = faults.flatMap(\.probes).map(\.detail)
         #expect(!details.contains { $0.contains("cannot follow") })
-        // The exit is reported after the lab has read the files, which must not delay the fault's start.
-        let exit = try shell.history().events(of: MemberStateEvent.self).first {
-            $0.event.state == .exited
-        }
-        #expect(try #require(faults[0].effectiveStart) < #require(exit).time)
     }
 
     @Test func `etcd without fsync loses acknowledged writes, and finding that needs no root`()

@@ -66,6 +66,7 @@ struct LargeFileTests {
         let read = try #require(history.events(of: FileReadEvent.self).first).event.read
         let readEnd = try read.start + #require(read.length)
         #expect(exit <= read.start, "the exit has its own time, and not that of the clean-up")
+        #expect(try #require(history.faults.first?.effectiveStart) < readEnd)
         #expect((0..<Self.downtime).contains(start.time - readEnd))
         #expect((1...Self.downtime).contains(try #require(read.downtime)))
     }
