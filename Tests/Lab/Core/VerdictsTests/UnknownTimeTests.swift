@@ -426,6 +426,24 @@ import Verdicts
         #expect(run.course.outages[0].recovery == nil)
     }
 
+    @Test(arguments: [(0..<0, false), (2_000..<3_900, true)] as [(Range<Int64>, Bool)])
+    func `a failed fault has a recovery only if it did harm`(
+        outage: Range<Int64>,
+        hasRecovery: Bool
+    ) throws {
+        var run = self.system(failing: outage)
+        var record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "move-leader n2"),
+            resolved: ["n1"],
+            requestedStart: 2_000 * Self.millisecond,
+            requestedEnd: 3_500 * Self.millisecond
+        )
+        record.outcome = .ineffective
+        run.history.events += record.events
+        #expect((run.course.outages[0].recovery != nil) == hasRecovery)
+    }
+
     @Test(arguments: [(true, "n1", 0), (false, "n1", 2), (true, "n3", 2)])
     func `a stale claim within a term is no election`(isStale: Bool, next: String, count: Int) {
         var run = self.system(failing: 0..<0)

@@ -62,6 +62,8 @@ package struct FaultOutage: Sendable, Hashable {
     /// That is when any write outage is over and every member that was hit has answered a later request.
     /// Nil when it was not seen before the requests ended or the next fault came, or the fault never ended.
     package var recovery: Int64?
+    /// False for a fault that did not take effect and disrupted nothing, which has no `recovery`.
+    package var needsRecovery = true
     /// The time from the fault's end until the last member that it affected had caught up.
     ///
     /// For a restart or a cluster operation it is the longest time from the start of a member's

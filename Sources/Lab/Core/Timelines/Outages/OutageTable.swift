@@ -56,6 +56,10 @@ final class OutageTable {
                 outages: writes[index] ?? [],
                 others: overlaps[index].lost.merged
             )
+            let hasOutage = elections[index] != nil || writes[index] != nil || reads[index] != nil
+            row.needsRecovery =
+                fault.outcome != .ineffective || hasOutage || self.hasDisrupted(row, by: fault)
+            if !row.needsRecovery { row.recovery = nil }
             row.sharesFailures = overlaps[index].isShared
             row.includesOtherFailures = overlaps[index].lost.merged.parts(of: row.disruption)
                 .contains {
@@ -94,6 +98,14 @@ final class OutageTable {
             }
             return row
         }
+    }
+
+    /// Whether a request failed during a fault, or one of its members was out of service.
+    private func hasDisrupted(_ row: FaultOutage, by fault: FaultRecord) -> Bool {
+        let absences = self.course.states.periods(within: row.disruption) {
+            fault.hit.contains(where: $0.isImpaired)
+        }
+        return row.failedRequests.total.failed > 0 || !absences.isEmpty
     }
 
     /// The overlaps of each fault with the others, in their order.

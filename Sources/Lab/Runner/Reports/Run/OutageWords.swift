@@ -121,7 +121,9 @@ package struct OutageWords {
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
-    func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
+    func recovery(_ outage: FaultOutage) -> String {
+        outage.needsRecovery ? Self.time(outage.recovery) : "-"
+    }
 
     package static func time(_ length: Int64?) -> String {
         length.map { $0 == 0 ? "immediate" : SpanText.rounded($0) } ?? "not observed"
