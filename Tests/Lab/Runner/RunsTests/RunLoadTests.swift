@@ -78,6 +78,15 @@ import Workloads
         )
     }
 
+    @Test func `a fault shows from its request on, and only once`() {
+        var progress = Self.progress { $0.injections = [0: .isolate(.leader)] }
+        #expect(progress.line().contains("| injecting isolate @leader |"))
+        progress.board.faults = [
+            FaultRecord(id: 1, fault: .isolate(.leader), requestedStart: 1, effectiveStart: 2)
+        ]
+        #expect(progress.line().contains("| no leader | isolate @leader |"))
+    }
+
     @Test func `a recovery has no planned length, and unknown terms and leaders are omitted`() {
         var progress = Self.progress {
             $0.phase = .recovery

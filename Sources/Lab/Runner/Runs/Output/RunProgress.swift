@@ -1,3 +1,4 @@
+import Faults
 import LabEvents
 import TerminalText
 
@@ -52,7 +53,6 @@ package struct RunProgress: Sendable, Equatable {
     private func line(omitting omitted: ArraySlice<Detail>) -> String {
         let length = Self.seconds(self.duration) + (self.mayLastLonger ? "+" : "")
         let total = self.board.phase == .load ? "/\(length)" : ""
-        let active = self.board.active.map(\.title).joined(separator: ", ")
         let isViolated = self.board.violation != nil
         let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"
         let outcomes = "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)"
@@ -60,12 +60,22 @@ package struct RunProgress: Sendable, Equatable {
             "\(Self.seconds(self.elapsed))\(total) \(self.board.phase.rawValue)",
             isViolated ? "VIOLATION FOUND" : nil,
             self.leadership(withTerm: !omitted.contains(.term)),
-            active.isEmpty ? "no fault" : active,
+            self.faults,
             omitted.contains(.throughput) || !self.hasRequests ? nil : throughput,
             self.hasRequests ? outcomes : nil,
             isViolated || !self.isChecking || omitted.contains(.noViolation) ? nil : "no violation",
         ]
         return parts.compactMap(\.self).joined(separator: " | ")
+    }
+
+    /// The active faults, and those whose injection is in progress: a power loss can take seconds.
+    private var faults: String {
+        let active = self.board.active
+        let requested = self.board.injections.sorted { $0.key < $1.key }.map(\.value)
+        let pending = requested.filter { !active.map(\.fault).contains($0) }
+        let titles =
+            active.map(\.title) + pending.map { $0.runsToCompletion ? "\($0)" : "injecting \($0)" }
+        return titles.isEmpty ? "no fault" : titles.joined(separator: ", ")
     }
 
     private func leadership(withTerm: Bool) -> String? {

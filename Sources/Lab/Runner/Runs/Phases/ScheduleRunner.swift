@@ -329,6 +329,8 @@ final class ScheduleRunner: Sendable {
                     ? await self.events.services.awaitHolder() : nil,
                 origin: step.origin
             )
+            self.board.note(injection: fault, ofStep: index)
+            defer { self.board.note(injection: nil, ofStep: index) }
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
             await self.events.take(record)
             if step.isDuringFaults == true,

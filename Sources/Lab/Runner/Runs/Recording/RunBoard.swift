@@ -14,6 +14,8 @@ package final class RunBoard: Sendable {
         package var term: Int64 = 0
         /// The faults that have begun, by number, each in its newest state.
         package var faults: [FaultRecord] = []
+        /// The faults that the schedule has asked for and that have not been confirmed, by step.
+        package var injections: [Int: Fault] = [:]
         /// The first violation the online check found.
         package var finding: Violation?
         /// The reason why the online check has stopped.
@@ -80,6 +82,11 @@ package final class RunBoard: Sendable {
                 state.faults.append(record)
             }
         }
+    }
+
+    /// Notes the fault that a step is injecting; nil when the injection is over.
+    func note(injection fault: Fault?, ofStep step: Int) {
+        self.state.withLock { $0.injections[step] = fault }
     }
 
     func loseSupervisor() { self.state.withLock { $0.hasSupervisor = false } }
