@@ -41,7 +41,7 @@ package final class MemberDisk: Sendable {
         var firstPoweredProcess = 0
         /// The seed of a power loss that has begun; no call proceeds from then on.
         var outage: UInt64?
-        var isLosingPower = false
+        var exitTime = Int64.min
         var readLog = FileReadLog()
         var lastLoss: Result<PowerLoss, PlatformError>?
 
@@ -107,12 +107,17 @@ package final class MemberDisk: Sendable {
                 $0.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
             }
         }
+        self.state.withLock { state in
+            // A power loss that has begun meanwhile expects the start after this one.
+            if state.outage == nil { state.readLog.cancelExpectedStart() }
+        }
         let child: ChildProcess
         let descriptor: Int32
         do {
             (child, descriptor) = try await self.interception.start(plan, through: self.tern)
         } catch {
-            self.state.withLock { $0.changes.endProcess() }
+            let listing = await self.listFiles()
+            self.state.withLock { $0.changes.endProcess(leaving: listing) }
             throw error
         }
         let listener = Listener(descriptor, process: self.state.withLock { $0.process })
@@ -131,8 +136,25 @@ package final class MemberDisk: Sendable {
     package var readLog: FileReadLog { self.state.withLock { $0.readLog } }
 
     /// Notes when the member is wanted back; from then on, a read of its files delays it.
-    package func expectStart(in time: Duration) {
-        self.state.withLock { $0.readLog.expectStart(at: MonotonicClock.now() + time.nanoseconds) }
+    ///
+    /// Nil stands for the final heal.
+    package func expectStart(in time: Duration?) {
+        let due = time.map { MonotonicClock.now() + $0.nanoseconds } ?? FileReadLog.finalHeal
+        self.state.withLock { $0.readLog.expectStart(at: due) }
+    }
+
+    /// When it learned of the last exit, on the monotonic clock.
+    package var exitTime: Int64 { self.state.withLock { $0.exitTime } }
+
+    /// Lists the files whose writes are intercepted, without holding up the supervisor.
+    private func listFiles() async -> DirectoryListing {
+        guard self.interception == .writes else { return DirectoryListing(of: []) }
+        let directories = self.state.withLock { $0.directories }
+        return await withCheckedContinuation { continuation in
+            DetachedThread.start {
+                continuation.resume(returning: DirectoryListing(of: directories))
+            }
+        }
     }
 
     /// Reads whole files between two processes, without holding up the supervisor or its questions to the disk.
@@ -186,23 +208,29 @@ package final class MemberDisk: Sendable {
 
     /// Completes a power loss; after any other end, the changes stay unsynced in the page cache.
     package func processEnded() async {
+        self.state.withLock { state in
+            state.exitTime = MonotonicClock.now()
+            state.process += 1
+            state.trap.take()?.disarm()
+            if state.interception == .writes { state.readLog.begin(at: state.exitTime) }
+        }
+        let listing = await self.listFiles()
         let wasSyncedOutside = self.takeOutsideSyncs()
         let seed = self.state.withLock { state in
             if wasSyncedOutside { state.changes.keepAllUntested() }
-            state.changes.endProcess()
-            state.process += 1
-            state.trap.take()?.disarm()
+            state.changes.endProcess(leaving: listing)
+            // A power loss goes on to read the contents.
+            if state.outage == nil { state.readLog.end(at: MonotonicClock.now()) }
             if state.outage != nil { state.firstPoweredProcess = state.process }
             return state.outage.take()
         }
         guard let seed else { return }
         let outcome = await self.withChangesOnThread { changes in
-            let time = MonotonicClock.now()
             changes.keepFilesWithUnseenChanges()
             // That may have taken seconds.
             if self.takeOutsideSyncs() { changes.keepAllUntested() }
             var random = SeededRandom(seed: seed)
-            return Result { () throws(PlatformError) in try changes.lose(at: time, by: &random) }
+            return Result { () throws(PlatformError) in try changes.lose(by: &random) }
         }
         self.state.withLock { state in
             state.lastLoss = outcome.map(\.loss)
@@ -217,9 +245,6 @@ package final class MemberDisk: Sendable {
     private func takeOutsideSyncs() -> Bool {
         self.outsideSyncs?.takeMarkers(of: self.state.withLock { $0.directories }) ?? false
     }
-
-    /// True from `cutPower` until `takePowerLoss`.
-    package var isLosingPower: Bool { self.state.withLock { $0.isLosingPower } }
 
     /// Sets a condition under a fault's number, or ends it with nil.
     ///
@@ -250,7 +275,6 @@ package final class MemberDisk: Sendable {
     package func cutPower(seed: UInt64) {
         self.state.withLock { state in
             state.outage = seed
-            state.isLosingPower = true
             state.readLog.cancelExpectedStart()
             state.lastLoss = nil
             state.untestedFiles = []
@@ -264,7 +288,6 @@ package final class MemberDisk: Sendable {
     package func takePowerLoss() throws(PlatformError) -> PowerLoss? {
         try self.state.withLock { state in
             defer { (state.outage, state.lastLoss) = (nil, nil) }
-            state.isLosingPower = false
             return state.lastLoss
         }?.get()
     }

@@ -13,7 +13,15 @@ final class OpenFile: Sendable {
         self.path = path
     }
 
-    deinit { close(self.descriptor) }
+    deinit {
+        let descriptor = self.descriptor
+        // The last close of a deleted file frees its blocks, and a member's call may be waiting.
+        if self.isDeleted, self.size >= 1 << 20 {
+            DetachedThread.start { close(descriptor) }
+        } else {
+            close(descriptor)
+        }
+    }
 
     /// A path that leads to it, even if it was deleted.
     var handle: String { "/proc/self/fd/\(self.descriptor)" }
@@ -21,6 +29,18 @@ final class OpenFile: Sendable {
     var size: Int {
         var status = stat()
         return fstat(self.descriptor, &status) == 0 ? status.st_size : 0
+    }
+
+    /// Whether no directory has an entry for it.
+    var isDeleted: Bool {
+        var status = stat()
+        return fstat(self.descriptor, &status) == 0 && status.st_nlink == 0
+    }
+
+    /// Whether it may come from `O_TMPFILE`, and so get a name later; the kernel calls such a file `#INODE`.
+    var mayBeLinked: Bool {
+        let name = try? Files.destination(ofLink: self.handle).split(separator: "/").last
+        return name?.hasPrefix("#") != false
     }
 
     /// The bytes of a range, without those beyond the end.

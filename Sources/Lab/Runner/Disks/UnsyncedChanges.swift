@@ -7,8 +7,6 @@ import Platform
 package struct PowerLoss: Hashable, Sendable, CustomStringConvertible {
     /// Whether a random part of the unsynced changes was kept.
     package var isTorn: Bool
-    /// When the process had ended, and the lab began to revert its changes.
-    package var time: Int64
     package var bytes = 0
     /// The reverted creations, renames and deletions.
     package var entries = 0
@@ -27,6 +25,8 @@ package struct PowerLoss: Hashable, Sendable, CustomStringConvertible {
 /// a state that a real one cannot.
 struct UnsyncedChanges {
     private var files: [FileID: UnsyncedFile] = [:]
+    /// The number of files that were opened since the deleted ones were closed.
+    private var recentlyOpened = 0
     private var entries = UnsyncedEntries()
     /// The number of the current interval; each sync starts a new one.
     private var interval = 0
@@ -59,10 +59,9 @@ struct UnsyncedChanges {
     }
 
     /// Forgets the calls and the mappings of a process that has ended in any way.
-    mutating func endProcess() {
+    mutating func endProcess(leaving listing: DirectoryListing) {
         for thread in Array(self.durableWrites.keys) { self.completeWrite(of: thread) }
         self.expected.endProcess()
-        let listing = DirectoryListing(of: self.directories)
         let reachable = Set(self.reachableFiles(in: listing).keys)
         // Any program may sync a file that has left the directories.
         self.files = self.files.filter { reachable.contains($0.key) }
@@ -84,6 +83,24 @@ struct UnsyncedChanges {
             if let id = FileID(of: file.handle) { paths[id] = file.handle }
         }
         return paths
+    }
+
+    /// Closes the deleted files that no power loss can bring back.
+    ///
+    /// A member that replaces an unsynced file again and again would otherwise use up the lab's descriptors.
+    private mutating func closeDeletedFiles() {
+        let restorable = Set(self.entries.removedFiles.compactMap { FileID(of: $0.handle) })
+        for (id, changes) in self.files where changes.file.isDeleted && !restorable.contains(id) {
+            self.files[id] = nil
+            if changes.file.mayBeLinked { self.untested.untilSync[id] = self.interval }
+        }
+        self.recentlyOpened = 0
+    }
+
+    /// Opens what a power loss can bring back as a copy: a regular file, and no link to one.
+    private static func openRegularFile(at path: String) -> OpenFile? {
+        guard FileStatus(of: path, followsLink: false)?.isDirectory == false else { return nil }
+        return OpenFile(path, flags: O_RDONLY)
     }
 
     private mutating func keepUntested(_ id: FileID) {
@@ -148,15 +165,17 @@ struct UnsyncedChanges {
             self.resize(file, to: size)
         case .create(let path): self.entries.note(.created(path), in: self.interval)
         case .rename(let path, let destination):
-            let replaced = OpenFile(destination, flags: O_RDONLY)
-            guard !Files.isDirectory(destination) else { return self.entries.commitAll() }
+            let replaced = Self.openRegularFile(at: destination)
+            let isNewName = !Files.exists(destination) && !Files.isLink(destination)
+            guard replaced != nil || isNewName else { return self.entries.commitAll() }
             self.entries.note(
                 .renamed(path, to: destination, replacing: replaced),
                 in: self.interval
             )
         case .delete(let path):
-            let file = Files.isDirectory(path) ? nil : OpenFile(path, flags: O_RDONLY)
-            guard file != nil || Files.isDirectory(path) else { return self.entries.commitAll() }
+            let file = Self.openRegularFile(at: path)
+            let isDirectory = FileStatus(of: path, followsLink: false)?.isDirectory == true
+            guard file != nil || isDirectory else { return self.entries.commitAll() }
             self.entries.note(.deleted(path, file), in: self.interval)
         case .irreversible: self.entries.commitAll()
         }
@@ -233,6 +252,9 @@ struct UnsyncedChanges {
                 return
             }
             if tern_disk_is_synchronous(file.descriptor) { return self.entries.commitAll() }
+            // The member waits for this, so it must neither close many files nor check them all often.
+            if self.recentlyOpened >= max(16, self.files.count / 8) { self.closeDeletedFiles() }
+            self.recentlyOpened += 1
             self.files[id] = UnsyncedFile(file)
         }
         do {
@@ -307,10 +329,9 @@ struct UnsyncedChanges {
     ///
     /// It follows `keepFilesWithUnseenChanges`, and also returns the paths of the files in which it may have kept unsynced data.
     mutating func lose(
-        at time: Int64,
         by random: inout SeededRandom
     ) throws(PlatformError) -> (loss: PowerLoss, untested: [String]) {
-        var loss = PowerLoss(isTorn: random.chance(0.5), time: time)
+        var loss = PowerLoss(isTorn: random.chance(0.5))
         // Contents come first, because a deleted file is restored from its content.
         for (_, changes) in self.files.sorted(by: { $0.key.inode < $1.key.inode }) {
             loss.bytes += try changes.lose(isTorn: loss.isTorn, by: &random)

@@ -1,6 +1,7 @@
 import ClusterModel
 import Disks
 import Glibc
+import LabPlatform
 import Platform
 import TestSupport
 import Testing
@@ -92,6 +93,51 @@ import Testing
             """
         try await self.runMember(script + Self.unsynced)
         try await self.expectAfterPowerLoss(["log": ""])
+    }
+
+    @Test(arguments: [
+        "os.close(make('new', b'n')); os.rename('new', 'status')",
+        "os.close(make('new', b'n')); os.unlink('new')",
+        "file = make('new'); os.unlink('new'); os.write(file, b'n'); os.close(file)",
+    ])
+    func `the lab does not keep every deleted file open`(_ statement: String) async throws {
+        try await self.runMember(Self.unsynced + "for _ in range(600): \(statement)")
+        let paths = try Files.list("/proc/self/fd").compactMap {
+            try? Files.destination(ofLink: "/proc/self/fd/\($0)")
+        }
+        #expect((1..<300).contains(paths.count { $0.hasPrefix(Files.canonical(self.data)) }))
+        #expect(try await self.untestedAfterPowerLoss() == [])
+        #expect(try Files.readText("\(self.data)/log") == "")
+    }
+
+    @Test func `a deleted file that comes back loses its unsynced data`() async throws {
+        let script = "os.unlink('log')\nfor n in range(50): make(f'other{n}', b'o')"
+        try await self.runMember(Self.unsynced + script)
+        try await self.expectAfterPowerLoss(["log": ""])
+    }
+
+    @Test func `a temporary file that is closed and then linked is named`() async throws {
+        let script = """
+            file = os.open('.', os.O_TMPFILE | os.O_RDWR); os.write(file, b't')
+            for n in range(50): make(f'other{n}', b'o')
+            check(libc.linkat(-100, b'/proc/self/fd/%d' % file, -100, b'linked', 0x400))
+            sync_directory()
+            """
+        try await self.runMember(script)
+        #expect(try await self.untestedAfterPowerLoss() == ["linked"])
+    }
+
+    @Test(arguments: [
+        "import socket; socket.socket(socket.AF_UNIX).bind('old')", "os.mkfifo('old')",
+        "os.symlink('missing', 'old')", "os.symlink(sys.executable, 'old')",
+    ])
+    func `a rename over what the lab cannot bring back is kept`(_ creation: String) async throws {
+        let script = """
+            \(creation)
+            os.fsync(make('new', b'n')); os.rename('new', 'old')
+            """
+        try await self.runMember(script)
+        try await self.expectAfterPowerLoss(["old": "n"])
     }
 
     @Test func `work on the files of a stopped member is never reverted`() async throws {

@@ -6,7 +6,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// Power losses of a member whose files take the lab a noticeable time to read.
+/// Faults on a member whose files take the lab a noticeable time to read.
 @Suite(.serialized, .enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"))
 struct LargeFileTests {
     private static let cluster = """
@@ -23,10 +23,13 @@ struct LargeFileTests {
         """
 
     private static let server = """
-        [ -e "$TERN_DATA_DIR/large" ] || ln large "$TERN_DATA_DIR/large"
         echo started >>"$TERN_DATA_DIR/log"
         echo serving
         exec sleep 1000
+        """
+
+    private static let largeFile = """
+        [ -e "$TERN_DATA_DIR/large" ] || ln large "$TERN_DATA_DIR/large"
         """
 
     private static let downtime: Int64 = 2_000_000_000
@@ -35,7 +38,8 @@ struct LargeFileTests {
         duration: String,
         fault: String,
         then laterSteps: [String] = [],
-        restart policy: String = "always"
+        restart policy: String = "always",
+        filling command: String? = nil
     ) async throws -> Shell {
         let steps = ["{at: 500ms, fault: \(fault)}"] + laterSteps
         let experiment = """
@@ -46,7 +50,8 @@ struct LargeFileTests {
             """
         let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
         try shell.write(Self.cluster.replacing("POLICY", with: policy), to: "toy.yaml")
-        try shell.write(Self.server + "\n", to: "server")
+        try shell.write("\(command ?? Self.largeFile)\n\(Self.server)\n", to: "server")
+        guard command == nil else { return shell }
         let filling = try await BuiltTool.run(
             "/bin/dd",
             ["if=/dev/zero", "of=\(shell.scratch.path)/large", "bs=1M", "count=1024"]
@@ -89,6 +94,32 @@ struct LargeFileTests {
         try await shell.succeed("run", "try.yaml")
         let read = try #require(shell.history().events(of: FileReadEvent.self).first).event.read
         #expect(try #require(read.downtime) > Self.downtime)
+    }
+
+    @Test(arguments: [
+        ("kill db1, for: 2s", 1...Self.downtime), ("stop db1, for: 2s", 1...Self.downtime),
+        ("kill db1", 1...Self.downtime), ("restart db1", 0...0),
+    ])
+    func `the list of the files at an exit is a read`(
+        _ fault: String,
+        _ downtimes: ClosedRange<Int64>
+    ) async throws {
+        let shell = try await self.shell(
+            duration: "10s",
+            fault: fault,
+            then: ["{at: 5s, fault: power-loss db1, for: 1s}"],
+            filling: #"cd "$TERN_DATA_DIR"; [ -e 1 ] || seq 20000 | xargs touch"#
+        )
+        try await shell.succeed("run", "try.yaml")
+        let history = try shell.history()
+        let exit = try #require(
+            history.events(of: MemberStateEvent.self).first { $0.event.state == .exited }
+        )
+        let reads = history.events(of: FileReadEvent.self).filter { $0.event.member == "db1" }
+        let read = try #require(reads.first).event.read
+        #expect((0..<Self.downtime / 2).contains(read.start - exit.time))
+        #expect(downtimes.contains(try #require(read.downtime)))
+        if read.downtime != 0 { #expect(history.faults.first?.effectiveStart == read.start) }
     }
 
     @Test func `a run that is interrupted before the member starts records the read`() async throws

@@ -30,7 +30,6 @@ actor PowerLossDriver: FaultDriver {
         try await self.silencePeerLinks(fault)
         for (index, member) in fault.action.members.enumerated() {
             self.disks[member]?.cutPower(seed: fault.seed &+ UInt64(index))
-            if let duration = fault.duration { self.disks[member]?.expectStart(in: duration) }
         }
         let killing = await Task { try await self.kill.apply(fault) }.result
         let outcomes = self.disks.mapValues { disk in Result { try disk.takePowerLoss() } }
@@ -41,8 +40,7 @@ actor PowerLossDriver: FaultDriver {
         try killing.get()
     }
 
-    /// The disks read all their files after the kill, which takes seconds if these are large.
-    func effectiveStart() async -> Int64? { self.losses.values.map(\.time).max() }
+    func effectiveStart() async -> Int64? { await self.kill.effectiveStart() }
 
     /// A machine without power sends no FIN or RST, so the links are cut until a member is back.
     private func silencePeerLinks(_ fault: ActiveFault) async throws {

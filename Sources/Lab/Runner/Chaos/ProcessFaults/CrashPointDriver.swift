@@ -82,6 +82,8 @@ package actor CrashPointDriver: FaultDriver {
         }
     }
 
+    package func effectiveStart() async -> Int64? { await self.process.effectiveStart() }
+
     private func strike(_ fault: ActiveFault, isHeld: Bool) async throws {
         // Elections during the wait are not this fault's.
         await self.injector.update(fault.id) { $0.record.requestedStart = MonotonicClock.now() }

@@ -1,5 +1,7 @@
+import Disks
 import Launchers
 import Faults
+import Platform
 
 /// Kills, stops, freezes or restarts member processes through their units.
 actor ProcessFaultDriver: FaultDriver {
@@ -9,6 +11,8 @@ actor ProcessFaultDriver: FaultDriver {
     var processes: [String: UnitInvocation] = [:]
     /// The threads of the services that a pause has frozen.
     var stoppedThreads: [String: StoppedThreads] = [:]
+    /// When the fault took effect on each member.
+    private var effectTimes: [Int64] = []
 
     init(_ effect: ProcessEffect, injector: FaultInjector) {
         self.effect = effect
@@ -48,6 +52,10 @@ actor ProcessFaultDriver: FaultDriver {
             await self.injector.noteStruck(member, by: fault.id)
         }
         try await self.units.setDeadline(for: member, staysDown: self.effect != .freeze)
+        let endsProcess = self.effect != .freeze && self.effect != .restart
+        let disk = endsProcess ? await self.units.launcher(of: member)?.disk(of: member) : nil
+        disk?.expectStart(in: fault.duration)
+        let start = MonotonicClock.now()
         switch self.effect {
         case .signal(let number):
             try await self.units.kill(member, signal: number, hold: fault.holdsDown)
@@ -57,7 +65,12 @@ actor ProcessFaultDriver: FaultDriver {
             try await self.units.stop(member)
             try await self.units.start(member)
         }
+        // After an exit, the lab may have read the member's files for seconds.
+        let exit = disk?.exitTime ?? .min
+        self.effectTimes.append(exit > start ? exit : MonotonicClock.now())
     }
+
+    func effectiveStart() async -> Int64? { self.effectTimes.max() }
 
     /// A kill that does not hold its members down is over when their units have restarted them all.
     func awaitEnd(of fault: ActiveFault) async throws -> Bool {

@@ -21,11 +21,11 @@ extension ProcessLauncher: Host {
         return try self.expectedAbsence(of: member)
     }
 
-    /// Like `absence`, but predicts the state after a start or a power loss in progress, instead of waiting.
+    /// Like `absence`, but predicts the state after a start or an exit in progress, instead of waiting.
     package func expectedAbsence(of member: String) throws -> String? {
         let managed = try self.managed(member)
         let state =
-            managed.exitInPowerLoss.map { self.state(of: managed, after: $0) } ?? managed.state
+            managed.pendingExit.map { self.state(of: managed, after: $0) } ?? managed.state
         return state == .stopped || state == .failed ? state.rawValue : nil
     }
 

@@ -67,9 +67,9 @@ package actor ProcessLauncher {
 
         var isService: Bool { self.readiness != nil && !self.isMember }
 
-        /// The exit that `state` does not show yet, because a power loss is still reading the files.
-        var exitInPowerLoss: ProcessExit? {
-            self.storage?.disk.isLosingPower == true ? self.child?.exitStatus : nil
+        /// The exit that `state` does not show yet, because the lab is still reading the files.
+        var pendingExit: ProcessExit? {
+            self.storage?.disk.interception == .writes ? self.child?.exitStatus : nil
         }
     }
 
@@ -218,10 +218,10 @@ package actor ProcessLauncher {
         return managed
     }
 
-    /// Waits until the member is not in the middle of being executed, or of a power loss.
+    /// Waits until the member is not in the middle of being executed, or of a read of its files.
     func settle(_ name: String) async throws {
         _ = await (try self.managed(name)).launching?.result
-        if self.members[name]?.exitInPowerLoss != nil {
+        if self.members[name]?.pendingExit != nil {
             // The caller may be an operation that brings the member back.
             self.disk(of: name)?.expectStart(in: .zero)
             await self.members[name]?.watching?.value
@@ -335,6 +335,9 @@ extension ProcessLauncher {
         if self.state(of: managed, after: exit) == .waiting {
             var backoff = managed.backoff
             disk.expectStart(in: self.restartDelay(of: managed, advancing: &backoff))
+        } else if managed.state == .stopping, !disk.readLog.isStartExpected {
+            // A restart or an operation has stopped it, and goes on as soon as it can.
+            disk.expectStart(in: .zero)
         }
         let start = ContinuousClock.now
         await disk.processEnded()
