@@ -16,7 +16,7 @@ extension Judgement {
         let causes =
             [
                 self.forcedDeletion, self.missingSyncs, self.idleDisk, self.containerKills,
-                self.alarms, self.symptoms, self.busyMachine,
+                self.alarms, self.symptoms, self.slowFileReads, self.busyMachine,
             ].flatMap { $0 }
         // Other histories have no logs, and no experiment to repeat.
         guard self.course.timeline.start(of: .setup) != nil else {
@@ -42,6 +42,9 @@ extension Judgement {
             return [
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]
+        }
+        if self.undecided.first?.reason == .faultNotInjected {
+            return ["Next: change the step or its time, so that it fits the state of the cluster."]
         }
         if self.undecided.first?.reason == .restore {
             return ["Next: read the report's section on the restore, and the members' logs."]
@@ -211,7 +214,23 @@ extension Judgement {
         return causes
     }
 
+    private var slowFileReads: [String] {
+        let limits: [CheckName] = [.writeOutage, .newLeaderWithin, .failedRequests]
+        let isLimitUndecided = self.results.contains {
+            $0.status == .inconclusive && limits.contains($0.name)
+        }
+        guard self.status == .inconclusive, isLimitUndecided, self.delayedStart != nil else {
+            return []
+        }
+        return [
+            "Possible cause: the members waited while the lab read their files. Use less data or fewer files."
+        ]
+    }
+
     private var busyMachine: [String] {
+        let hasMissedStep =
+            self.course.faults.contains(where: \.missedItsPoint)
+            || self.undecided.first?.reason == .faultNotInjected
         // A delay explains no line that a program has not printed.
         let isOfProgram =
             self.undecided.allSatisfy { $0.reason == .expectation }
@@ -219,8 +238,7 @@ extension Judgement {
                 $0.status != .inconclusive || [.exclusive, .exitStatus].contains($0.name)
             }
         guard self.status == .inconclusive, !isOfProgram, let delay = self.course.delay,
-            delay.length >= 100_000_000,
-            delay.isLong || !self.course.faults.contains(where: \.missedItsPoint)
+            delay.length >= 100_000_000, delay.isLong || !hasMissedStep
         else { return [] }
         if self.undecided.contains(where: { $0.reason == .noRecovery }) {
             return [

@@ -57,6 +57,15 @@ import Verdicts
         #expect(remarks.contains { $0.hasSuffix("the members' logs.") })
     }
 
+    @Test func `a refused step is not blamed on a short delay`() throws {
+        let refusal = Undecided(.faultNotInjected, "n4 is a learner.").event(at: 30)
+        let delay = LabDelay(place: "client c1", time: 200_000_000, length: 150_000_000)
+        let events = [refusal, delay.event]
+        let remarks = try self.judge("kill s1", events: events).remarks
+        #expect(remarks.contains { $0.hasPrefix("Next: change the step") })
+        #expect(!remarks.contains { $0.contains("busy") })
+    }
+
     @Test func `a fault that an interruption left unprobed does not blame the machine`() throws {
         let probe = ProbeResult(phase: .during, name: "result", preventedBy: "interrupted")
         let load = RunPhase.load.event(at: 5)

@@ -215,6 +215,8 @@ import Verdicts
             let judgement = Judgement(of: run.history, held: expectations)
             #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
             #expect(judgement.caveats.map(\.kind) == [.delayedStart])
+            let advisesFewerFiles = judgement.remarks.contains { $0.hasSuffix("fewer files.") }
+            #expect(advisesFewerFiles == (status == .inconclusive))
         }
     }
 

@@ -180,7 +180,7 @@ package struct ViolationStory: Sendable {
         self.time = words.history.operations[read].ret
         self.operations.append(read)
         self.sentences.append(
-            "The first read without a lost write was at \(words.moment(self.time)), on \(words.source(of: read))."
+            "The first read that missed a lost write was at \(words.moment(self.time)), on \(words.source(of: read))."
         )
     }
 
