@@ -74,7 +74,7 @@ package struct RunProgress: Sendable, Equatable {
         let requested = self.board.injections.sorted { $0.key < $1.key }.map(\.value)
         let pending = requested.filter { !active.map(\.fault).contains($0) }
         let titles =
-            active.map(\.title) + pending.map { $0.runsToCompletion ? "\($0)" : "injecting \($0)" }
+            active.map(\.title) + pending.map { "injecting \($0)" }
         return titles.isEmpty ? "no fault" : titles.joined(separator: ", ")
     }
 
