@@ -14,12 +14,28 @@ package struct DirectoryListing: Equatable, Sendable {
 
     var files: [String: FileStatus] { self.entries.filter { !$0.value.isDirectory } }
 
-    private mutating func add(_ path: String) {
+    /// Adds the new names, and returns their entries with those of the directories that have changed.
+    ///
+    /// It reads only those directories, so the entries of replaced and deleted files stay as they were.
+    mutating func update(_ roots: [String]) -> [String: FileStatus] {
+        let changed = self.entries.filter { path, status in
+            status.isDirectory && FileStatus(of: path, followsLink: false) != status
+        }
+        var update = DirectoryListing(of: [])
+        for path in changed.keys + roots.filter({ self.entries[$0] == nil }) {
+            update.add(path, skipping: self.entries)
+        }
+        self.entries.merge(update.entries) { $1 }
+        return update.entries
+    }
+
+    private mutating func add(_ path: String, skipping known: [String: FileStatus] = [:]) {
         guard let status = FileStatus(of: path, followsLink: false) else { return }
         self.entries[path] = status
         guard status.isDirectory, let names = try? Files.list(path) else { return }
         for name in names where !name.hasPrefix("\(StoreProfile.ownDirectory)+") {
-            self.add("\(path)/\(name)")
+            let child = "\(path)/\(name)"
+            if known[child] == nil { self.add(child, skipping: known) }
         }
     }
 }

@@ -12,9 +12,15 @@ final class FileLocator: Sendable {
     }
 
     private struct Cache {
-        /// The paths of the last listing, which may be outdated.
+        var listing = DirectoryListing(of: [])
+        /// The paths of that listing, which may be outdated.
         var paths: [FileID: String] = [:]
         var outside: Set<Directory> = []
+
+        mutating func index(_ entries: [String: FileStatus]) {
+            let paths = Dictionary(entries.map { ($0.value.id, $0.key) }, uniquingKeysWith: min)
+            self.paths.merge(paths) { $1 }
+        }
 
         func path(of id: FileID) -> String? {
             self.paths[id].flatMap { FileStatus(of: $0)?.id == id ? $0 : nil }
@@ -28,6 +34,14 @@ final class FileLocator: Sendable {
     private let cache = Mutex(Cache())
 
     init(directories: [String]) { self.directories = directories }
+
+    /// Starts from a listing, so that no call of the process has to wait for a full one.
+    func adopt(_ listing: DirectoryListing) {
+        self.cache.withLock { cache in
+            cache.listing = listing
+            cache.index(listing.entries)
+        }
+    }
 
     /// Whether a path of the lab is one of the directories, or below one.
     func contains(_ path: String) -> Bool {
@@ -71,9 +85,9 @@ final class FileLocator: Sendable {
         self.cache.withLock { cache in
             if let path = cache.path(of: directory.id) { return path }
             guard !cache.outside.contains(directory) else { return nil }
-            let entries = DirectoryListing(of: self.directories).entries
-            cache.paths = Dictionary(entries.map { ($0.value.id, $0.key) }, uniquingKeysWith: min)
-            if let path = cache.paths[directory.id] { return path }
+            let entries = cache.listing.update(self.directories)
+            cache.index(entries)
+            if let path = cache.path(of: directory.id) { return path }
             if cache.outside.count == Self.outsideMax { cache.outside = [] }
             cache.outside.insert(directory)
             return nil

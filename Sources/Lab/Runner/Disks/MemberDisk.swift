@@ -103,14 +103,17 @@ package final class MemberDisk: Sendable {
         let wasSynced = self.takeOutsideSyncs()
         self.expectStart(in: .zero)
         if self.interception == .writes {
-            await self.withChangesOnThread {
-                $0.beginProcess(in: locator.directories, wasSyncedOutside: wasSynced)
+            await self.withChangesOnThread { changes in
+                let listing = DirectoryListing(of: locator.directories)
+                locator.adopt(listing)
+                changes.beginProcess(
+                    in: locator.directories,
+                    finding: listing,
+                    wasSyncedOutside: wasSynced
+                )
             }
         }
-        self.state.withLock { state in
-            // A power loss that has begun meanwhile expects the start after this one.
-            if state.outage == nil { state.readLog.cancelExpectedStart() }
-        }
+        self.state.withLock { $0.readLog.cancelExpectedStart() }
         let child: ChildProcess
         let descriptor: Int32
         do {
@@ -127,7 +130,7 @@ package final class MemberDisk: Sendable {
         DetachedThread.start {
             var call = tern_disk_call()
             while tern_disk_receive(listener.descriptor, &call) {
-                self.receive(call, through: reader, listener)
+                self.whileMemberWaits { self.receive(call, through: reader, listener) }
             }
         }
         return child
@@ -136,11 +139,13 @@ package final class MemberDisk: Sendable {
     package var readLog: FileReadLog { self.state.withLock { $0.readLog } }
 
     /// Notes when the member is wanted back; from then on, a read of its files delays it.
-    ///
-    /// Nil stands for the final heal.
-    package func expectStart(in time: Duration?) {
-        let due = time.map { MonotonicClock.now() + $0.nanoseconds } ?? FileReadLog.finalHeal
-        self.state.withLock { $0.readLog.expectStart(at: due) }
+    package func expectStart(in time: Duration) {
+        self.state.withLock { $0.readLog.expectStart(at: MonotonicClock.now() + time.nanoseconds) }
+    }
+
+    /// Notes that a fault keeps the member down for this long after its next exit; nil for until the final heal.
+    package func planDowntime(_ length: Duration?) {
+        self.state.withLock { $0.readLog.planDowntime(length?.nanoseconds) }
     }
 
     /// When it learned of the last exit, on the monotonic clock.
@@ -173,6 +178,15 @@ package final class MemberDisk: Sendable {
                 continuation.resume(returning: value)
             }
         }
+    }
+
+    /// Does the lab's own work on a call, and records it if it takes long, as when it lists many files.
+    private func whileMemberWaits(_ work: () -> Void) {
+        let start = MonotonicClock.now()
+        work()
+        let length = MonotonicClock.now() - start
+        guard length >= FileReadLog.stallMin else { return }
+        self.state.withLock { $0.readLog.noteStall(at: start, lasting: length) }
     }
 
     private func receive(
@@ -208,21 +222,21 @@ package final class MemberDisk: Sendable {
 
     /// Completes a power loss; after any other end, the changes stay unsynced in the page cache.
     package func processEnded() async {
-        self.state.withLock { state in
+        let seed = self.state.withLock { state in
             state.exitTime = MonotonicClock.now()
             state.process += 1
             state.trap.take()?.disarm()
-            if state.interception == .writes { state.readLog.begin(at: state.exitTime) }
+            if state.interception == .writes { state.readLog.begin(atExit: state.exitTime) }
+            if state.outage != nil { state.firstPoweredProcess = state.process }
+            return state.outage.take()
         }
         let listing = await self.listFiles()
         let wasSyncedOutside = self.takeOutsideSyncs()
-        let seed = self.state.withLock { state in
+        self.state.withLock { state in
             if wasSyncedOutside { state.changes.keepAllUntested() }
             state.changes.endProcess(leaving: listing)
             // A power loss goes on to read the contents.
-            if state.outage == nil { state.readLog.end(at: MonotonicClock.now()) }
-            if state.outage != nil { state.firstPoweredProcess = state.process }
-            return state.outage.take()
+            if seed == nil { state.readLog.end(at: MonotonicClock.now()) }
         }
         guard let seed else { return }
         let outcome = await self.withChangesOnThread { changes in
@@ -275,7 +289,6 @@ package final class MemberDisk: Sendable {
     package func cutPower(seed: UInt64) {
         self.state.withLock { state in
             state.outage = seed
-            state.readLog.cancelExpectedStart()
             state.lastLoss = nil
             state.untestedFiles = []
         }
@@ -351,7 +364,7 @@ package final class MemberDisk: Sendable {
             switch scope {
             case .file(let file): self.sync(file, through: interval, id: id, listener)
             case .mappings(let mappings): self.continueSync(id, listener) { $0.commit(mappings) }
-            case .disk: self.continueSync(id, listener) { $0.commitAll() }
+            case .disk: self.whileMemberWaits { self.continueSync(id, listener) { $0.commitAll() } }
             }
         }
     }

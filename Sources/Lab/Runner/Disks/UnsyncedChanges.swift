@@ -46,9 +46,12 @@ struct UnsyncedChanges {
     /// Goes on with the changes of the last process, unless another program has worked on the files since.
     ///
     /// Such a program, or the lab itself, may have synced them or built on their content.
-    mutating func beginProcess(in directories: [String], wasSyncedOutside: Bool) {
+    mutating func beginProcess(
+        in directories: [String],
+        finding listing: DirectoryListing,
+        wasSyncedOutside: Bool
+    ) {
         self.directories = directories
-        let listing = DirectoryListing(of: directories)
         let former = self.listingAtExit.take()
         let changed = listing.files.filter { former?.entries[$0] != $1 }
         for (path, file) in changed { self.expected.accept(file.id, at: path) }

@@ -1,5 +1,6 @@
 import ClusterModel
 import Disks
+import Faults
 import Glibc
 import LabPlatform
 import Platform
@@ -138,6 +139,35 @@ import Testing
             """
         try await self.runMember(script)
         try await self.expectAfterPowerLoss(["old": "n"])
+    }
+
+    @Test func `a member that uses many other directories does not wait for lists of its files`()
+        async throws
+    {
+        try await self.runOther("for n in range(5000): os.close(make(str(n)))")
+        // The shortest of many times does not depend on the machine's load.
+        let script = """
+            def seconds(work):
+                start = time.monotonic(); work(); return time.monotonic() - start
+            def use(n):
+                os.mkdir(f'../other{n}'); os.close(make(f'../other{n}/file'))
+            listing = min(seconds(lambda: [os.stat(name) for name in os.listdir()]) for _ in range(3))
+            assert min(seconds(lambda: use(n)) for n in range(30)) < listing / 2
+            """
+        try await self.runMember(script)
+    }
+
+    @Test func `a member's wait for a list of its files is recorded`() async throws {
+        let filling = """
+            for group in range(150):
+                os.close(make(str(group)))
+                for n in range(1000): os.link(str(group), f'{group}-{n}')
+            """
+        try await self.runOther(filling)
+        try await self.runMember("check(libc.syncfs(os.open('.', 0)))")
+        // The first read is that of the start.
+        #expect(try await eventually { self.disk.readLog.reads.count >= 2 })
+        #expect(self.disk.readLog.reads.last?.downtime == 0)
     }
 
     @Test func `work on the files of a stopped member is never reverted`() async throws {

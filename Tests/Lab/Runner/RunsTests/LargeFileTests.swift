@@ -97,7 +97,8 @@ struct LargeFileTests {
     }
 
     @Test(arguments: [
-        ("kill db1, for: 2s", 1...Self.downtime), ("stop db1, for: 2s", 1...Self.downtime),
+        ("kill db1, for: 2s", Self.downtime...Self.downtime),
+        ("stop db1, for: 2s", Self.downtime...Self.downtime),
         ("kill db1", 1...Self.downtime), ("restart db1", 0...0),
     ])
     func `the list of the files at an exit is a read`(
@@ -105,7 +106,7 @@ struct LargeFileTests {
         _ downtimes: ClosedRange<Int64>
     ) async throws {
         let shell = try await self.shell(
-            duration: "10s",
+            duration: "8s",
             fault: fault,
             then: ["{at: 5s, fault: power-loss db1, for: 1s}"],
             filling: #"cd "$TERN_DATA_DIR"; [ -e 1 ] || seq 20000 | xargs touch"#

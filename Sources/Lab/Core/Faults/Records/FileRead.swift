@@ -1,4 +1,4 @@
-/// A period in which the lab reads a member's files, and the member cannot start.
+/// A period in which the lab reads a member's files, and the member cannot start or go on.
 ///
 /// Times are in nanoseconds.
 package struct FileRead: Codable, Hashable, Sendable {

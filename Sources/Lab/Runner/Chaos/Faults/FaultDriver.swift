@@ -16,7 +16,7 @@ package protocol FaultDriver: Sendable {
     /// Injects the fault. If this throws, `undo` follows.
     func apply(_ fault: ActiveFault) async throws
 
-    /// The time at which the fault took effect, if `apply` had more work to do after that.
+    /// The time at which the fault took effect; nil for the end of `apply`.
     func effectiveStart() async -> Int64?
 
     /// Observes the cluster: it works before the fault, is affected during it, and works again after it.

@@ -54,7 +54,7 @@ actor ProcessFaultDriver: FaultDriver {
         try await self.units.setDeadline(for: member, staysDown: self.effect != .freeze)
         let endsProcess = self.effect != .freeze && self.effect != .restart
         let disk = endsProcess ? await self.units.launcher(of: member)?.disk(of: member) : nil
-        disk?.expectStart(in: fault.duration)
+        disk?.planDowntime(fault.duration)
         let start = MonotonicClock.now()
         switch self.effect {
         case .signal(let number):

@@ -23,7 +23,8 @@ extension ProcessLauncher {
     /// - Returns: False if the process has ended or is being ended already.
     package func evict(_ name: String, pid: Int32, for eviction: Eviction) -> Bool {
         guard let managed = self.members[name], let child = managed.child, child.pid == pid,
-            managed.state != .stopping, !managed.isHeld, managed.eviction == nil
+            child.exitStatus == nil, managed.state != .stopping, !managed.isHeld,
+            managed.eviction == nil
         else { return false }
         self.members[name]?.eviction = eviction
         var grace = Duration.zero

@@ -6,7 +6,7 @@ extension ProcessLauncher {
     func watchForFreezes(_ name: String, _ child: ChildProcess) async {
         var isReported = false
         while (try? await Task.sleep(for: .milliseconds(50))) != nil,
-            let managed = self.members[name], managed.child === child
+            let managed = self.members[name], managed.child === child, child.exitStatus == nil
         {
             guard managed.pausedChild !== child, managed.suspensions == 0 else { continue }
             // A tracer's stop has the state t.

@@ -109,7 +109,7 @@ extension ProcessLauncher {
                         in: self.members[name]?.namespace
                     ),
                     await Self.answersReady(readiness),
-                    self.members[name]?.child === child
+                    self.members[name]?.child === child, self.members[name]?.pendingExit == nil
                 {
                     return self.becomeReady(name)
                 }

@@ -225,6 +225,8 @@ package actor ProcessLauncher {
             // The caller may be an operation that brings the member back.
             self.disk(of: name)?.expectStart(in: .zero)
             await self.members[name]?.watching?.value
+            // The read may have used up the restart delay.
+            _ = await self.members[name]?.launching?.result
         }
     }
 
@@ -335,7 +337,7 @@ extension ProcessLauncher {
         if self.state(of: managed, after: exit) == .waiting {
             var backoff = managed.backoff
             disk.expectStart(in: self.restartDelay(of: managed, advancing: &backoff))
-        } else if managed.state == .stopping, !disk.readLog.isStartExpected {
+        } else if managed.state == .stopping, !disk.readLog.hasPlannedDowntime {
             // A restart or an operation has stopped it, and goes on as soon as it can.
             disk.expectStart(in: .zero)
         }
