@@ -43,9 +43,6 @@ extension Judgement {
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]
         }
-        if self.undecided.first?.reason == .faultNotInjected {
-            return ["Next: change the step or its time, so that it fits the state of the cluster."]
-        }
         if self.undecided.first?.reason == .restore {
             return ["Next: read the report's section on the restore, and the members' logs."]
         }
@@ -64,6 +61,9 @@ extension Judgement {
         }
         if let member = crash?.event.member {
             return ["Next: read logs/\(member).log in the run's directory."]
+        }
+        if self.undecided.first?.reason == .faultNotInjected {
+            return ["Next: change the experiment so that the step can run, and repeat it."]
         }
         return [
             "Next: remove the cause and repeat the run. The report lists the clients' errors."

@@ -32,8 +32,13 @@ final class FileLocator: Sendable {
     /// Canonical paths.
     let directories: [String]
     private let cache = Mutex(Cache())
+    /// Gets the start of each listing that a lookup has needed, on the monotonic clock.
+    private let didList: @Sendable (_ start: Int64) -> Void
 
-    init(directories: [String]) { self.directories = directories }
+    init(directories: [String], didList: @escaping @Sendable (Int64) -> Void = { _ in }) {
+        self.directories = directories
+        self.didList = didList
+    }
 
     /// Starts from a listing, so that no call of the process has to wait for a full one.
     func adopt(_ listing: DirectoryListing) {
@@ -85,8 +90,10 @@ final class FileLocator: Sendable {
         self.cache.withLock { cache in
             if let path = cache.path(of: directory.id) { return path }
             guard !cache.outside.contains(directory) else { return nil }
+            let start = MonotonicClock.now()
             let entries = cache.listing.update(self.directories)
             cache.index(entries)
+            self.didList(start)
             if let path = cache.path(of: directory.id) { return path }
             if cache.outside.count == Self.outsideMax { cache.outside = [] }
             cache.outside.insert(directory)

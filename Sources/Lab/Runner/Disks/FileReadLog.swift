@@ -2,9 +2,6 @@ package import Faults
 
 /// The lab's reads of one member's files, on the monotonic clock.
 package struct FileReadLog: Sendable {
-    /// The shortest wait of a running member that is recorded; a busy machine has many shorter ones.
-    static let stallMin: Int64 = 250_000_000
-
     /// The duration of the last complete read, in nanoseconds.
     package private(set) var lastLength: Int64 = 0
     private var finished: [FileRead] = []
@@ -46,8 +43,10 @@ package struct FileReadLog: Sendable {
     mutating func begin(at time: Int64) { self.start = self.start ?? time }
 
     /// Notes a read for which a call of the running member had to wait.
-    mutating func noteStall(at time: Int64, lasting length: Int64) {
-        self.finished.append(FileRead(start: time, length: length, downtime: 0))
+    mutating func noteWait(_ time: Range<Int64>) {
+        let length = Int64(time.count)
+        guard length >= DelayLog.lengthMin else { return }
+        self.finished.append(FileRead(start: time.lowerBound, length: length, downtime: 0))
     }
 
     mutating func end(at time: Int64) {

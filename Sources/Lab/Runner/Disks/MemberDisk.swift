@@ -98,7 +98,9 @@ package final class MemberDisk: Sendable {
     ///
     /// `processEnded` must follow its end.
     package func start(_ plan: ProcessPlan, directories: [String]) async throws -> ChildProcess {
-        let locator = FileLocator(directories: directories.map(Files.canonical))
+        let locator = FileLocator(directories: directories.map(Files.canonical)) { start in
+            self.state.withLock { $0.readLog.noteWait(start..<MonotonicClock.now()) }
+        }
         self.state.withLock { $0.directories = locator.directories }
         let wasSynced = self.takeOutsideSyncs()
         self.expectStart(in: .zero)
@@ -130,7 +132,7 @@ package final class MemberDisk: Sendable {
         DetachedThread.start {
             var call = tern_disk_call()
             while tern_disk_receive(listener.descriptor, &call) {
-                self.whileMemberWaits { self.receive(call, through: reader, listener) }
+                self.receive(call, through: reader, listener)
             }
         }
         return child
@@ -180,15 +182,6 @@ package final class MemberDisk: Sendable {
         }
     }
 
-    /// Does the lab's own work on a call, and records it if it takes long, as when it lists many files.
-    private func whileMemberWaits(_ work: () -> Void) {
-        let start = MonotonicClock.now()
-        work()
-        let length = MonotonicClock.now() - start
-        guard length >= FileReadLog.stallMin else { return }
-        self.state.withLock { $0.readLog.noteStall(at: start, lasting: length) }
-    }
-
     private func receive(
         _ call: tern_disk_call,
         through reader: DiskCallReader,
@@ -215,7 +208,11 @@ package final class MemberDisk: Sendable {
     /// A store that never syncs would otherwise lose its membership, and serve nothing that could be checked.
     package func bootstrapped() {
         self.state.withLock { state in
-            if !state.wasReady, state.outage == nil { state.changes.commitAll() }
+            if !state.wasReady, state.outage == nil {
+                let start = MonotonicClock.now()
+                state.changes.commitAll()
+                state.readLog.noteWait(start..<MonotonicClock.now())
+            }
             state.wasReady = true
         }
     }
@@ -364,7 +361,10 @@ package final class MemberDisk: Sendable {
             switch scope {
             case .file(let file): self.sync(file, through: interval, id: id, listener)
             case .mappings(let mappings): self.continueSync(id, listener) { $0.commit(mappings) }
-            case .disk: self.whileMemberWaits { self.continueSync(id, listener) { $0.commitAll() } }
+            case .disk:
+                let start = MonotonicClock.now()
+                self.continueSync(id, listener) { $0.commitAll() }
+                self.state.withLock { $0.readLog.noteWait(start..<MonotonicClock.now()) }
             }
         }
     }

@@ -62,7 +62,7 @@ import Verdicts
         let delay = LabDelay(place: "client c1", time: 200_000_000, length: 150_000_000)
         let events = [refusal, delay.event]
         let remarks = try self.judge("kill s1", events: events).remarks
-        #expect(remarks.contains { $0.hasPrefix("Next: change the step") })
+        #expect(remarks.contains { $0.hasPrefix("Next: change the experiment") })
         #expect(!remarks.contains { $0.contains("busy") })
     }
 

@@ -147,19 +147,20 @@ import Testing
         try await self.runOther("for n in range(5000): os.close(make(str(n)))")
         // The shortest of many times does not depend on the machine's load.
         let script = """
-            def seconds(work):
-                start = time.monotonic(); work(); return time.monotonic() - start
-            def use(n):
-                os.mkdir(f'../other{n}'); os.close(make(f'../other{n}/file'))
-            listing = min(seconds(lambda: [os.stat(name) for name in os.listdir()]) for _ in range(3))
-            assert min(seconds(lambda: use(n)) for n in range(30)) < listing / 2
+            def wait(n):
+                os.mkdir(f'../other{n}'); start = time.monotonic_ns()
+                make(f'../other{n}/file'); return time.monotonic_ns() - start
+            make('../wait', b'%d' % min(map(wait, range(30))))
             """
         try await self.runMember(script)
+        let wait = try #require(Int64(Files.readText("\(self.scratch.path)/wait")))
+        await self.disk.processEnded()
+        #expect(wait < self.disk.readLog.lastLength / 4, "the last read is one list of the files")
     }
 
     @Test func `a member's wait for a list of its files is recorded`() async throws {
         let filling = """
-            for group in range(150):
+            for group in range(30):
                 os.close(make(str(group)))
                 for n in range(1000): os.link(str(group), f'{group}-{n}')
             """

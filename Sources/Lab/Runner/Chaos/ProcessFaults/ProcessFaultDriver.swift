@@ -122,6 +122,7 @@ actor ProcessFaultDriver: FaultDriver {
         if let process = try await self.units.invocation(of: member),
             process == self.processes[member], await !self.isHeldDown(member)
         {
+            await self.units.launcher(of: member)?.disk(of: member)?.expectStart(in: .zero)
             try await self.units.stop(member)
         }
         if await !self.isHeldDown(member) { try await self.units.start(member) }

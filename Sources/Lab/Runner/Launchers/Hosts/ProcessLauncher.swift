@@ -409,7 +409,9 @@ extension ProcessLauncher {
     private func hear(_ name: String, _ notification: Notification) async {
         // The program may speak before its start has come back from the spawning thread.
         _ = await self.members[name]?.launching?.result
-        guard let child = self.members[name]?.child, child.pid == notification.sender else {
+        guard let child = self.members[name]?.child, child.pid == notification.sender,
+            self.members[name]?.pendingExit == nil
+        else {
             return
         }
         if let status = notification.status {
