@@ -23,6 +23,7 @@ def check_member(run: Run, member: str) -> Iterator[Disagreement]:
     synced: set[str] = set()
     unsynced: dict[str, str] = {}
     loaded_at = 0.0
+    damage_seen_at = 0.0
     own_steps = [step for step in run.steps if member in step.members]
     damages = [step.span for step in own_steps if step.kind in DAMAGING_KINDS]
     for record in run.truth.events("store", "rewrite", "load"):
@@ -39,7 +40,7 @@ def check_member(run: Run, member: str) -> Iterator[Disagreement]:
             steps = [step for step in own_steps if Span(loaded_at, now).has(step.span.start)]
             # Damage explains the first start after it, and the later replacement of the member.
             is_replaced = record["empty"] and any(damage.start < now for damage in damages)
-            is_damaged = is_replaced or any(step.kind in DAMAGING_KINDS for step in steps)
+            is_damaged = is_replaced or any(Span(damage_seen_at, now).has(damage.start) for damage in damages)
             if synced - found and not is_damaged and f"The lab deleted data of {member}" not in run.sentences:
                 yield Disagreement("synced-data-deleted",
                                    f"at {run.moment(now)}, {member} missed {len(synced - found)} synced writes")
@@ -52,6 +53,12 @@ def check_member(run: Run, member: str) -> Iterator[Disagreement]:
                                    f"{len(unsynced)} unsynced writes in {member}'s {min(files)}, and does not name it")
             if losses or any(damage.has(now) for damage in damages) or is_damaged:
                 unsynced.clear()
+            # A member may exit and return on its own files before old-disk has replaced them.
+            exits = run.truth.events("exit", during=Span(loaded_at, now))
+            has_returned = any(entry["member"] == member and entry["cause"] != "damage" for entry in exits)
+            is_before_damage = has_returned and synced <= found and any(damage.has(now) for damage in damages)
+            if not is_before_damage:
+                damage_seen_at = now
             synced &= found
             loaded_at = now
 

@@ -36,10 +36,15 @@ package struct UnplannedExit: Sendable, Hashable {
             case .exited where !signalled.contains(event.member) && time > 0:
                 let isRemoved = removals.contains { removal in
                     let isTarget = removal.isRestore || removal.resolved.contains(event.member)
+                    let start = starts[event.member] ?? .min
                     // One that failed has no end, but does not explain all later processes.
-                    let isLater =
-                        removal.isStuck && starts[event.member] ?? .min > removal.requestedStart
-                    return isTarget && !isLater && removal.window(until: .max).contains(time)
+                    let isLater = removal.isStuck && start > removal.requestedStart
+                    guard isTarget, !isLater, removal.window(until: .max).contains(time) else {
+                        return false
+                    }
+                    // Damage explains the lab's SIGKILL, and the exits of processes on the damaged disk.
+                    guard removal.fault.kind.damagesDisk, event.signal != 9 else { return true }
+                    return start >= history.firstStart(of: event.member, by: removal) ?? .max
                 }
                 guard !isRemoved else { continue }
                 var exit = Self(process: event.member, time: time, cause: event.detail)

@@ -18,6 +18,7 @@ import Verdicts
         beside events: [LabEvent] = [],
         system: String? = nil,
         keepsDamage: Bool = false,
+        probes: [ProbeResult] = [],
         _ change: (inout MemberCrash) -> Void = { _ in }
     ) throws -> Judgement {
         let fault = try Fault(parsing: fault)
@@ -26,7 +27,8 @@ import Verdicts
             fault: fault,
             resolved: fault.namedMembers,
             requestedStart: 10 * Self.second,
-            requestedEnd: 20 * Self.second
+            requestedEnd: 20 * Self.second,
+            probes: probes
         )
         if keepsDamage {
             record.probes = [ProbeResult(phase: .during, name: "n1", passed: true)]
@@ -170,14 +172,38 @@ import Verdicts
         #expect(([verdict.evidence] + verdict.remarks).joined().contains(#"panic: \u{1b}[2J"#))
     }
 
+    @Test(arguments: [("n1", 1), ("n2", 0)])
+    func `a failing disk excuses only a member that got an error`(spared: String, count: Int) throws
+    {
+        var probe = ProbeResult(phase: .after, name: "disk \(spared)", passed: true)
+        probe.mark = .skipped
+        let verdict = try self.judge(.panic, 0...11, under: "failed-sync n1", probes: [probe])
+        #expect(verdict.outcome.violations.count == count)
+    }
+
+    @Test(arguments: [("panic: runtime error: index out of range", 1), ("panic: no space", 0)])
+    func `a full disk excuses no runtime error of a system`(line: String, count: Int) throws {
+        let verdict = try self.judge(.panic, 0...11, under: "full-disk n1", system: "toy") {
+            $0.firstLine = line
+        }
+        #expect(verdict.outcome.violations.count == count)
+    }
+
     @Test(arguments: ["corrupt n1 any", "empty-disk n1", "old-disk n1"], [Exit.error, .segfault])
     func `one rule excuses the exits of a system's member after any damage`(
         _ step: String,
         _ exit: Exit
     ) throws {
         func violations(_ life: ClosedRange<Int64>, keepsDamage: Bool) throws -> Int {
-            try self.judge(exit, life, under: step, system: "toy", keepsDamage: keepsDamage).outcome
-                .violations.count
+            let start = MemberStateEvent(.started, of: "n1")
+            return try self.judge(
+                exit,
+                life,
+                under: step,
+                beside: [start.event(at: life.lowerBound * Self.second)],
+                system: "toy",
+                keepsDamage: keepsDamage
+            ).outcome.violations.count
         }
         #expect(try violations(14...15, keepsDamage: false) == 0)
         #expect(try violations(14...90, keepsDamage: true) == 0)

@@ -161,6 +161,29 @@ import Verdicts
         #expect(verdict.outcome.violations.isEmpty == isExcused)
     }
 
+    @Test(arguments: [("restart 1", true), (nil, false)] as [(String?, Bool)])
+    func `old-disk explains no crash before its own start of the member`(
+        detail: String?,
+        isCrash: Bool
+    ) throws {
+        var start = MemberStateEvent(.started, of: "db1")
+        start.detail = detail
+        var crash = MemberCrash(member: "db1")
+        crash.signal = 6
+        crash.startedAt = 12 * Self.second
+        let exit = MemberStateEvent(.exited, of: "db1")
+        let events = [
+            exit.event(at: 11 * Self.second), start.event(at: 12 * Self.second),
+            exit.event(at: 13 * Self.second), crash.event(at: 13 * Self.second),
+        ]
+        let verdict = Judgement(
+            of: try self.history(under: "old-disk db1", events),
+            held: .unspoken
+        )
+        #expect(verdict.outcome.violations.map(\.kind) == (isCrash ? [.memberCrash] : []))
+        #expect(verdict.course.exits.map { $0.time / Self.second } == (isCrash ? [11, 13] : [11]))
+    }
+
     @Test func `a failed removal hides no exit of a later process`() throws {
         let changes: [(MemberStateEvent.State, Int64)] = [
             (.exited, 11), (.started, 12), (.exited, 40),

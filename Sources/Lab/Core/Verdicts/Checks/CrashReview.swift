@@ -186,7 +186,7 @@ struct CrashReview {
         let cause = faults.first {
             Self.explains($0, crash, at: time, history)
                 || !history.hasEtcdAPI
-                    && Self.mayBeRefusal(crash, at: time, in: $0, faults)
+                    && Self.mayBeRefusal(crash, at: time, in: $0, faults, history)
         }
         return cause.map { "\"\($0.rowTitle)\" explains it" }
     }
@@ -198,7 +198,8 @@ struct CrashReview {
         _ crash: MemberCrash,
         at time: Int64,
         in operation: FaultRecord,
-        _ faults: [FaultRecord]
+        _ faults: [FaultRecord],
+        _ history: History
     ) -> Bool {
         let end = operation.end ?? time
         guard operation.isOperation, operation.resolved.contains(crash.member),
@@ -207,8 +208,11 @@ struct CrashReview {
         // A replacement deletes the damaged files only after the removal.
         if faults.haveDamaged(crash.member, at: operation.requestedStart - 1) { return true }
         guard let start = crash.startedAt, start >= operation.requestedStart else { return false }
+        if operation.fault.kind.damagesDisk {
+            return start >= history.firstStart(of: crash.member, by: operation) ?? .max
+        }
         let isOrderly = !crash.isPanic && crash.fatalSignal == nil
-        return operation.fault.kind.damagesDisk || operation.fault.has(.rejoins) && isOrderly
+        return operation.fault.has(.rejoins) && isOrderly
     }
 
     /// Some systems restart their old leader as a replica, but none may panic to that end.
@@ -278,9 +282,14 @@ struct CrashReview {
         }
         // The lab failed to revert the unsynced changes, and may have corrupted the files.
         if fault.fault.has(.cutsPower) { return fault.isStuck }
-        // A process that was started after the heal has seen no error, and no error warrants SIGSEGV.
-        let sawError = fault.fault.has(.failsDisk) && start < fault.requestedEnd ?? .max
-        return sawError && time <= end + Self.exitGrace && crash.signal != 11
+        let isSpared = fault.probes.contains {
+            $0.mark == .skipped && $0.name == "disk \(crash.member)"
+        }
+        // A process that was started after the heal has seen no error.
+        let sawError =
+            fault.fault.has(.failsDisk) && !isSpared && start < fault.requestedEnd ?? .max
+        let isBug = crash.signal == 11 || crash.isRuntimeError && !history.hasEtcdAPI
+        return sawError && time <= end + Self.exitGrace && !isBug
     }
 
     /// The interval of a member's starts on an old disk, which the roster event of its replacement ends.
@@ -291,11 +300,7 @@ struct CrashReview {
         _ fault: FaultRecord,
         _ history: History
     ) -> ClosedRange<Int64>? {
-        let first = history.events(of: MemberStateEvent.self).first {
-            $0.time > fault.requestedStart && $0.event.member == member
-                && $0.event.state == .started
-        }
-        guard let first = first?.time else { return nil }
+        guard let first = history.firstStart(of: member, by: fault) else { return nil }
         let replacement = history.events(of: RosterEvent.self).first {
             $0.time > first && $0.time <= fault.end ?? .max
         }

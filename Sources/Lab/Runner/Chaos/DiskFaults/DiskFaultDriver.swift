@@ -107,7 +107,18 @@ package actor DiskFaultDriver: FaultDriver {
                 [await self.probeRecovery(of: $0, fault)]
             }
             restarts.cancel()
-            return results
+            return results + self.sparedDisks(fault)
+        }
+    }
+
+    /// Names the members that got no error, since the fault explains no exit of theirs.
+    private func sparedDisks(_ fault: ActiveFault) -> [ProbeResult] {
+        if case .slow = self.condition { return [] }
+        return self.spared(by: fault).map { member in
+            var result = ProbeResult(phase: .after, name: "disk \(member)", passed: true)
+            result.detail = "had no failed \(self.call)"
+            result.mark = .skipped
+            return result
         }
     }
 
