@@ -23,8 +23,18 @@ package struct SelfFencing {
         self.rosters =
             history.subject.allowsSelfFencing ? history.events(of: RosterEvent.self) : []
         self.members = Self.members(in: self.rosters.last?.event.entries ?? [])
-        self.faults = faults
+        self.faults = faults.map(Self.withoutSparedMembers)
         self.runtimeErrors = history.events(of: MemberCrash.self).filter(\.event.isRuntimeError)
+    }
+
+    /// A disk fault has acted on just the members that got an error, even if its probe failed for the others.
+    private static func withoutSparedMembers(_ fault: FaultRecord) -> FaultRecord {
+        let spared = fault.spared
+        guard !spared.isEmpty else { return fault }
+        var fault = fault
+        fault.resolved.removeAll(where: spared.contains)
+        if fault.outcome == .ineffective { fault.outcome = .effective }
+        return fault
     }
 
     private static func members(in roster: [RosterEvent.Entry]) -> [String] {

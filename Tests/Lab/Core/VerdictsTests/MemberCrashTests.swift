@@ -176,7 +176,7 @@ import Verdicts
     func `a failing disk excuses only a member that got an error`(spared: String, count: Int) throws
     {
         var probe = ProbeResult(phase: .after, name: "disk \(spared)", passed: true)
-        probe.mark = .skipped
+        probe.mark = .spared
         let verdict = try self.judge(.panic, 0...11, under: "failed-sync n1", probes: [probe])
         #expect(verdict.outcome.violations.count == count)
     }

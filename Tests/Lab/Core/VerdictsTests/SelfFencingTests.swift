@@ -184,6 +184,24 @@ import Verdicts
         #expect(verdict.course.exits.map { $0.time / Self.second } == (isCrash ? [11, 13] : [11]))
     }
 
+    @Test(arguments: [(["db3"], true), (["db2", "db3"], false)], [true, false])
+    func `a member without a disk error is cut off only if its peers got one`(
+        _ row: (spared: [String], isCutOff: Bool),
+        isEffective: Bool
+    ) throws {
+        let history = try self.history(under: "failed-sync db1,db2,db3", [])
+        var faults = history.faults
+        faults[0].outcome = isEffective ? .effective : .ineffective
+        faults[0].probes = row.spared.map { member in
+            var probe = ProbeResult(phase: .after, name: "disk \(member)", passed: true)
+            probe.mark = .spared
+            return probe
+        }
+        let explanation = SelfFencing(in: history, faults: faults)
+            .explanation(forExitOf: "db3", signal: nil, startedAt: 0, at: 11 * Self.second)
+        #expect((explanation == .cutOff) == row.isCutOff)
+    }
+
     @Test func `a failed removal hides no exit of a later process`() throws {
         let changes: [(MemberStateEvent.State, Int64)] = [
             (.exited, 11), (.started, 12), (.exited, 40),

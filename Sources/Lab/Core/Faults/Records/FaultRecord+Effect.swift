@@ -17,6 +17,13 @@ extension FaultRecord {
         self.isUnverified && self.probes.contains { $0.mark == .skipped }
     }
 
+    /// Its members that are known to have got no error from their full or failing disk.
+    package var spared: [String] {
+        self.resolved.filter { member in
+            self.probes.contains { $0.mark == .spared && $0.name == "disk \(member)" }
+        }
+    }
+
     /// Whether one of these, other than an operation, was active at its start.
     package func beganUnderFault(among records: [FaultRecord]) -> Bool {
         records.contains {

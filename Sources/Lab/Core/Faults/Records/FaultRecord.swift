@@ -23,6 +23,8 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case notPreemptible
         /// The step had nothing to do on this member, for example because it led already.
         case skipped
+        /// A full or failing disk has failed no call of this member by its heal.
+        case spared
     }
 
     public var phase: Phase

@@ -282,9 +282,7 @@ struct CrashReview {
         }
         // The lab failed to revert the unsynced changes, and may have corrupted the files.
         if fault.fault.has(.cutsPower) { return fault.isStuck }
-        let isSpared = fault.probes.contains {
-            $0.mark == .skipped && $0.name == "disk \(crash.member)"
-        }
+        let isSpared = fault.spared.contains(crash.member)
         // A process that was started after the heal has seen no error.
         let sawError =
             fault.fault.has(.failsDisk) && !isSpared && start < fault.requestedEnd ?? .max

@@ -117,7 +117,7 @@ package actor DiskFaultDriver: FaultDriver {
         return self.spared(by: fault).map { member in
             var result = ProbeResult(phase: .after, name: "disk \(member)", passed: true)
             result.detail = "had no failed \(self.call)"
-            result.mark = .skipped
+            result.mark = .spared
             return result
         }
     }
