@@ -413,6 +413,17 @@ import Verdicts
         #expect(failures.application.share < 0.01)
     }
 
+    @Test func `an outage counts although a new member ends it with its first answer`() {
+        var run = TimedRun { time, member in
+            if member == 3 { return time < 6_000 ? .unsent : .write(term: 0) }
+            return (5_000..<7_000).contains(time) ? .timeout : .write(term: 0)
+        }
+        run.history.header = [.init("system", "toy")]
+        run.event("member", [("member", "n3"), ("state", "exited")], at: 1)
+        run.event("member", [("member", "n3"), ("state", "started")], at: 5_950)
+        #expect(run.gaps.count == 1 && (950...1_100).contains(run.gaps[0]))
+    }
+
     @Test func `a recovery that a starting client reports has no time`() throws {
         var run = self.system(failing: 2_000..<3_900, silent: 4_000..<8_000)
         try run.fault("pause n1", ["n1"], 2_000..<3_500)

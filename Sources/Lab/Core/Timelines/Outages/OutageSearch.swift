@@ -4,7 +4,8 @@ import LabEvents
 /// Finds the outages of one class of operation in the gaps between its acknowledgements.
 ///
 /// A gap is an outage if it belongs to the loss of a leader, or if the member that ended it had been tried
-/// in vain for longer than its latency and its scattered failures explain.
+/// in vain for longer than its latency and its scattered failures explain. While that member did not run,
+/// the one that served last stands for it.
 struct OutageSearch {
     /// A request that was acknowledged or failed.
     ///
@@ -142,8 +143,14 @@ struct OutageSearch {
             let isImpaired = self.mayHaveWaited(in: gap, during: impairments)
             // After the load, a late answer from one member says nothing about the others.
             let isInLoad = gap.lowerBound + History.canaryInterval < loadEnd
-            let isUnusual = isInLoad && self.isUnusual(gap, at: member)
-            if failovers.contains(index) || isImpaired || isUnusual,
+            var isUnusual = self.isUnusual(gap, at: member)
+            if !isUnusual, index > 0, gap.count > History.canaryInterval,
+                let running = self.requests.runningTimes(of: member).parts(of: gap).last
+            {
+                let absence = gap.lowerBound..<running.lowerBound
+                isUnusual = self.isUnusual(absence, at: answers[index - 1].member)
+            }
+            if failovers.contains(index) || isImpaired || isInLoad && isUnusual,
                 let start = self.tried.parts(of: gap).first?.lowerBound
             {
                 outages.append(
