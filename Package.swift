@@ -544,7 +544,10 @@ let package = Package(
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
         tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),
-        tests("Lab/Runner/DisksTests", ["ClusterModel", "Disks", "Platform"]),
+        tests(
+            "Lab/Runner/DisksTests",
+            ["ClusterModel", "Disks", "Faults", "LabPlatform", "Platform"]
+        ),
         tests("Shared/PlatformTests", ["Platform"]),
         tests(
             "Store/Server/BackendsTests",
