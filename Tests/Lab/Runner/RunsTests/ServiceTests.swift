@@ -91,9 +91,21 @@ import Testing
     }
 
     @Test func `slow-cpu takes processor time away, and its probe notices sabotage`() async throws {
-        let shell = try self.shell("duration: 3s\nschedule: [{at: 0s, fault: slow-cpu app1 5%}]")
-        let script =
-            "exec python3 -c 'import time\nwhile True: open(\"used\", \"a\").write(f\"{time.process_time()}\\n\"); sum(range(10**5))'"
+        // The fault waits for the program, because Python takes seconds to start at this speed.
+        let shell = try self.shell(
+            """
+            duration: 3s
+            program: {ready: {output: up}}
+            schedule: [{at: 0s, fault: slow-cpu app1 5%}]
+            """
+        )
+        let script = """
+            exec python3 -uc 'import time
+            print("up")
+            while True:
+                print(time.process_time(), file=open("used", "a"))
+                sum(range(10**5))'
+            """
         try await shell.expect(0, "run try.yaml", script: script)
         let used = try Files.readText(shell.path("used")).split(separator: "\n").compactMap {
             Double($0)
@@ -102,7 +114,7 @@ import Testing
         try await shell.expect(
             2,
             "run try.yaml --duration 500ms",
-            script: "sleep 100",
+            script: "echo up; sleep 100",
             with: ["TERN_SABOTAGE": "slow-cpu"]
         )
     }
