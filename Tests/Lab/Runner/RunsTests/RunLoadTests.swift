@@ -48,6 +48,12 @@ import Workloads
         #expect(!progress.line().contains("violation"))
     }
 
+    @Test func `a step that outlasts the load is not shown as load`() {
+        var progress = Self.progress { _ in }
+        progress.hasLoadEnded = true
+        #expect(progress.line().hasPrefix("12s finishing |"))
+    }
+
     @Test func `a length that can grow is marked`() {
         var progress = Self.progress { _ in }
         progress.mayLastLonger = true

@@ -9,6 +9,8 @@ package struct RunProgress: Sendable, Equatable {
     package var duration: Int64
     /// Whether the waits of a sequential schedule can still extend the load.
     package var mayLastLonger = false
+    /// Whether the load is over, although the run still waits for a step or for the end of an outage.
+    package var hasLoadEnded = false
     /// Operations ended in the last second.
     package var operationsPerSecond: Double
     package var counts: RunRecorder.Counts
@@ -51,13 +53,11 @@ package struct RunProgress: Sendable, Equatable {
     }
 
     private func line(omitting omitted: ArraySlice<Detail>) -> String {
-        let length = Self.seconds(self.duration) + (self.mayLastLonger ? "+" : "")
-        let total = self.board.phase == .load ? "/\(length)" : ""
         let isViolated = self.board.violation != nil
         let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"
         let outcomes = "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)"
         let parts: [String?] = [
-            "\(Self.seconds(self.elapsed))\(total) \(self.board.phase.rawValue)",
+            self.timeAndPhase,
             isViolated ? "VIOLATION FOUND" : nil,
             self.leadership(withTerm: !omitted.contains(.term)),
             self.faults,
@@ -66,6 +66,14 @@ package struct RunProgress: Sendable, Equatable {
             isViolated || !self.isChecking || omitted.contains(.noViolation) ? nil : "no violation",
         ]
         return parts.compactMap(\.self).joined(separator: " | ")
+    }
+
+    private var timeAndPhase: String {
+        let elapsed = Self.seconds(self.elapsed)
+        guard self.board.phase == .load else { return "\(elapsed) \(self.board.phase.rawValue)" }
+        guard !self.hasLoadEnded else { return "\(elapsed) finishing" }
+        let length = Self.seconds(self.duration) + (self.mayLastLonger ? "+" : "")
+        return "\(elapsed)/\(length) load"
     }
 
     /// The active faults, and those whose injection is in progress: a power loss can take seconds.

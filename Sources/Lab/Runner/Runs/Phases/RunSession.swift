@@ -199,7 +199,7 @@ package final class RunSession: Sendable {
             ? Int64.max : start + self.experiment.duration
         let watching = [
             Task { await self.checkMeanwhile(under: schedule?.client) },
-            Task { await self.showProgress(from: start) },
+            Task { await self.showProgress(from: start, loadEnd: end) },
         ]
         defer { for task in watching { task.cancel() } }
         await withDiscardingTaskGroup { group in
@@ -254,7 +254,7 @@ package final class RunSession: Sendable {
     }
 
     /// Shows the progress line until the task is cancelled.
-    func showProgress(from start: Int64) async {
+    func showProgress(from start: Int64, loadEnd: Int64 = .max) async {
         var before = self.recorder.counts
         var time = self.recorder.clock.now
         while (try? await Task.sleep(nanoseconds: UInt64(self.printer.interval))) != nil {
@@ -272,6 +272,7 @@ package final class RunSession: Sendable {
                 board: self.board.snapshot
             )
             progress.mayLastLonger = self.experiment.extendsLoad
+            progress.hasLoadEnded = now > loadEnd || self.board.isLoadOver
             progress.hasRequests = self.experiment.hasWorkload
             progress.isChecking =
                 self.experiment.model.hasRevisions && progress.board.checkProblem == nil
