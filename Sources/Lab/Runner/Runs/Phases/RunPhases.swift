@@ -111,13 +111,14 @@ struct RunPhases: Sendable {
         try await supervision.client.send(.startBackups)
     }
 
-    /// Nil unless operations have changed the members, and all of them are known to have succeeded.
+    /// Nil unless operations have changed the members, and all operations are known to have succeeded.
     private var memberListCheck: MembershipClient? {
-        let changes = self.session.board.snapshot.faults.filter {
+        let operations = self.session.board.snapshot.faults.filter(\.isOperation)
+        let changes = operations.filter {
             $0.fault.requirements.contains(.store(.membership)) || $0.fault.has(.startsEpoch)
         }
         let isCertain =
-            changes.allSatisfy { $0.outcome == .effective }
+            operations.allSatisfy { $0.outcome == .effective }
             && self.session.recorder.inspect { $0.events(of: Undecided.self).isEmpty }
         guard !changes.isEmpty, isCertain, let supervision = self.supervision,
             supervision.roster.access.cluster.hasBuiltInStore

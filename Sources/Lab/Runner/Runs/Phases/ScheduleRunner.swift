@@ -308,8 +308,8 @@ final class ScheduleRunner: Sendable {
             return nil
         }
         let earlier = self.board.snapshot.faults.map(\.id).max() ?? 0
+        var fault = trigger.map(step.fault.triggered(by:)) ?? step.fault
         do {
-            var fault = trigger.map(step.fault.triggered(by:)) ?? step.fault
             var since: Int64?
             if case .compact(let revision) = fault.operation {
                 since = self.recorder.clock.origin + self.recorder.clock.now
@@ -347,13 +347,20 @@ final class ScheduleRunner: Sendable {
             return record
         } catch {
             guard !Task.isCancelled else { return nil }
-            self.doubt(step, error)
             // Its event may still be on its way.
             let records = (try? await self.client.faults()) ?? []
             let record = records.first {
-                $0.id > earlier && $0.fault == step.fault && $0.outcome != .effective
+                $0.id > earlier && $0.fault == fault && $0.outcome != .effective
             }
             if let record { await self.events.take(record) }
+            if let record, record.isOperation, let complaint = record.complaint,
+                complaint.contains("\(error)")
+            {
+                // The verdict has this reason from the record already.
+                self.session.printer.say(complaint)
+            } else {
+                self.doubt(step, error)
+            }
             if record == nil, !self.session.script.assessed.isEmpty {
                 let reason = "the lab could not start it (\(error))"
                 self.recorder.record(UnsupportedEvent(step: "\(step.fault)", reason: reason))

@@ -152,16 +152,20 @@ import Testing
         let experiment = """
             workload: none
             program: {command: [sleep, "1000"]}
-            duration: 10s
+            duration: 3s
             schedule: [{at: 1s, fault: move-leader db2}]
             """
         let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
         let cluster = Self.cluster.replacing("echo {name} >leader", with: "touch crash-db1")
+            .replacing("timeout: 5s", with: "timeout: 9s")
             .replacing("ready:", with: "restart: always\n      ready:")
         try Self.write(cluster, in: shell)
         let result = try await shell.tern("run", "try.yaml")
         #expect(result.status == 2, "\(result.output)\(result.errors)")
         #expect(result.output.contains("db1 exited") && !result.output.contains("(result)"))
+        let verdict = try Files.readText(shell.path(".tern/runs/latest/verdict.json"))
+        #expect(verdict.contains("faultNotVerified") && !verdict.contains("faultNotInjected"))
+        #expect(result.errors.contains("s finishing |"), "the hand-over outlasts the load")
     }
 
     @Test func `a run holds through a rolling restart and a damaged spare`() async throws {
