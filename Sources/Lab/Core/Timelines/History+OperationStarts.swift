@@ -3,14 +3,15 @@ package import Histories
 import LabEvents
 
 extension History {
-    /// When an operation first started a member; nil if it never did.
+    /// When a member first started on the disk that an operation damaged; nil if it never did.
     ///
-    /// A restart by the member's policy does not count. For example, `old-disk` lets its member run
-    /// on its own files for a while, and the member may exit and return in that time.
+    /// `old-disk` lets its member run on its own files for a while, and a start in that time does not count.
     package func firstStart(of member: String, by operation: FaultRecord) -> Int64? {
-        self.events(of: MemberStateEvent.self).first { time, event in
+        guard !operation.spared.contains(member) else { return nil }
+        let earliest = operation.revertedAt ?? operation.requestedStart
+        return self.events(of: MemberStateEvent.self).first { time, event in
             // Only an automatic start has a detail.
-            time >= operation.requestedStart && event.member == member && event.state == .started
+            time >= earliest && event.member == member && event.state == .started
                 && event.detail == nil
         }?.time
     }

@@ -30,7 +30,7 @@ package struct SelfFencing {
     /// A disk fault has acted on just the members that got an error, even if its probe failed for the others.
     private static func withoutSparedMembers(_ fault: FaultRecord) -> FaultRecord {
         let spared = fault.spared
-        guard !spared.isEmpty else { return fault }
+        guard fault.fault.has(.failsDisk), !spared.isEmpty else { return fault }
         var fault = fault
         fault.resolved.removeAll(where: spared.contains)
         if fault.outcome == .ineffective { fault.outcome = .effective }

@@ -42,8 +42,8 @@ package struct UnplannedExit: Sendable, Hashable {
                     guard isTarget, !isLater, removal.window(until: .max).contains(time) else {
                         return false
                     }
-                    // Damage explains the lab's SIGKILL, and the exits of processes on the damaged disk.
-                    guard removal.fault.kind.damagesDisk, event.signal != 9 else { return true }
+                    // Damage explains only the exits of processes on the damaged disk.
+                    guard removal.fault.kind.damagesDisk else { return true }
                     return start >= history.firstStart(of: event.member, by: removal) ?? .max
                 }
                 guard !isRemoved else { continue }

@@ -19,6 +19,7 @@ import Verdicts
         system: String? = nil,
         keepsDamage: Bool = false,
         probes: [ProbeResult] = [],
+        revertedAt: Int64? = nil,
         _ change: (inout MemberCrash) -> Void = { _ in }
     ) throws -> Judgement {
         let fault = try Fault(parsing: fault)
@@ -30,6 +31,7 @@ import Verdicts
             requestedEnd: 20 * Self.second,
             probes: probes
         )
+        record.revertedAt = revertedAt.map { $0 * Self.second }
         if keepsDamage {
             record.probes = [ProbeResult(phase: .during, name: "n1", passed: true)]
             record.probes[0].mark = .keepsDamage
@@ -122,6 +124,36 @@ import Verdicts
         let life = start...max(start, 12) + 1
         let verdict = try self.judge(.panic, life, under: "old-disk n1", beside: events)
         #expect((verdict.status == .violated) == isViolation)
+    }
+
+    @Test(arguments: [(12, true), (16, false)] as [(Int64, Bool)])
+    func `an old disk excuses no process that the lab started on the member's own files`(
+        start: Int64,
+        isViolation: Bool
+    ) throws {
+        let starts = [12, 16].map {
+            MemberStateEvent(.started, of: "n1").event(at: $0 * Self.second)
+        }
+        let verdict = try self.judge(
+            .panic,
+            start...start + 1,
+            under: "old-disk n1",
+            beside: starts,
+            revertedAt: 15
+        )
+        #expect((verdict.status == .violated) == isViolation)
+    }
+
+    @Test(arguments: [Exit.panic, .refusal])
+    func `an old disk that was never put in place excuses no exit`(_ exit: Exit) throws {
+        let verdict = try self.judge(
+            exit,
+            12...13,
+            under: "old-disk n1",
+            beside: [MemberStateEvent(.started, of: "n1").event(at: 12 * Self.second)],
+            probes: [.spared("n1", "was left unchanged")]
+        )
+        #expect(verdict.status == .violated)
     }
 
     @Test(arguments: [[RunPhase.setup], [.setup, .load]])

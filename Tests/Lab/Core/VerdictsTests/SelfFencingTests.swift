@@ -202,6 +202,14 @@ import Verdicts
         #expect((explanation == .cutOff) == row.isCutOff)
     }
 
+    @Test func `old-disk hides no SIGKILL from outside`() throws {
+        var exit = MemberStateEvent(.exited, of: "db1")
+        exit.signal = 9
+        let history = try self.history(under: "old-disk db1", [exit.event(at: 11 * Self.second)])
+        let exits = Judgement(of: history, held: .unspoken).course.exits
+        #expect(exits.map(\.time) == [11 * Self.second])
+    }
+
     @Test func `a failed removal hides no exit of a later process`() throws {
         let changes: [(MemberStateEvent.State, Int64)] = [
             (.exited, 11), (.started, 12), (.exited, 40),

@@ -17,7 +17,7 @@ extension FaultRecord {
         self.isUnverified && self.probes.contains { $0.mark == .skipped }
     }
 
-    /// Its members that are known to have got no error from their full or failing disk.
+    /// Its members whose disks it is known not to have affected.
     package var spared: [String] {
         self.resolved.filter { member in
             self.probes.contains { $0.mark == .spared && $0.name == "disk \(member)" }

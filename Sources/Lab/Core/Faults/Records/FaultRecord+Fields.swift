@@ -23,7 +23,7 @@ extension FaultRecord {
         ]
         let times = [
             ("effective", self.effectiveStart), ("requestedEnd", self.requestedEnd),
-            ("effectiveEnd", self.effectiveEnd),
+            ("effectiveEnd", self.effectiveEnd), ("reverted", self.revertedAt),
         ]
         for (name, time) in times {
             if let time { fields.append((name, "\(time - origin)")) }
@@ -74,6 +74,7 @@ extension FaultRecord {
             probes: probes,
             outcome: value("outcome").flatMap { Outcome(rawValue: $0) } ?? .effective
         )
+        self.revertedAt = Self.time(value("reverted"))
     }
 
     /// A time within decades of the run's start: whoever judges the run adds to it and subtracts from it.

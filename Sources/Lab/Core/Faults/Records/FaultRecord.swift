@@ -23,7 +23,7 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case notPreemptible
         /// The step had nothing to do on this member, for example because it led already.
         case skipped
-        /// A full or failing disk has failed no call of this member by its heal.
+        /// A full or failing disk failed no call of this member, or `old-disk` left its files alone.
         case spared
     }
 
@@ -60,6 +60,11 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         let detail = (seen.map { "\($0); " } ?? "") + "not probed: \(reason)"
         self.init(phase: phase, name: name, passed: true, detail: detail, mark: .prevented)
     }
+
+    /// The result for a member whose disk a fault has not affected.
+    package static func spared(_ member: String, _ detail: String) -> Self {
+        Self(phase: .after, name: "disk \(member)", passed: true, detail: detail, mark: .spared)
+    }
 }
 
 /// One fault as it was really done: whom it hit, when, and whether it bit and healed.
@@ -89,6 +94,8 @@ public struct FaultRecord: Codable, Hashable, Sendable {
     public var effectiveStart: Int64?
     /// When it was undone; nil while it lasts.
     public var effectiveEnd: Int64?
+    /// For `old-disk`, when the lab began to replace the member's files; older histories lack it.
+    public var revertedAt: Int64?
     /// The looks taken, in order of time.
     public var probes: [ProbeResult]
     public var outcome: Outcome

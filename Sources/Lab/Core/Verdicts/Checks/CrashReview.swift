@@ -265,11 +265,12 @@ struct CrashReview {
         }
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
-            // Raft's assertions fail in a member that has forgotten entries.
-            if fault.fault.has(.forgetsEntries), time <= end,
-                Self.startsOnCopy(of: crash.member, fault, history)?.contains(start) == true
-            {
-                return crash.signal != 11
+            if fault.fault.has(.forgetsEntries) {
+                guard let starts = Self.startsOnCopy(of: crash.member, fault, history),
+                    start >= starts.lowerBound
+                else { return false }
+                // Raft's assertions fail in a member that has forgotten entries.
+                if time <= end, starts.contains(start) { return crash.signal != 11 }
             }
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.

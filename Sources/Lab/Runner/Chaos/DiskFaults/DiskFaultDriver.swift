@@ -114,12 +114,7 @@ package actor DiskFaultDriver: FaultDriver {
     /// Names the members that got no error, since the fault explains no exit of theirs.
     private func sparedDisks(_ fault: ActiveFault) -> [ProbeResult] {
         if case .slow = self.condition { return [] }
-        return self.spared(by: fault).map { member in
-            var result = ProbeResult(phase: .after, name: "disk \(member)", passed: true)
-            result.detail = "had no failed \(self.call)"
-            result.mark = .spared
-            return result
-        }
+        return self.spared(by: fault).map { .spared($0, "had no failed \(self.call)") }
     }
 
     /// A member that the user has stopped stays down, unless the fault may have made it exit.

@@ -320,6 +320,17 @@ package actor FaultInjector {
         change(&self.active[index])
     }
 
+    /// Records that `old-disk` begins to replace its member's files.
+    package func noteRevert(by id: Int) {
+        self.update(id) { $0.record.revertedAt = MonotonicClock.now() }
+    }
+
+    /// Records that a failed `old-disk` has spared its member, unless it had begun to replace the files.
+    package func noteFailedRevert(of member: String, by id: Int) {
+        guard self.fault(id)?.record.revertedAt == nil else { return }
+        self.note(id, [.spared(member, "was left unchanged")])
+    }
+
     func note(_ id: Int, _ probes: [ProbeResult]) {
         self.update(id) { fault in
             fault.record.probes += probes

@@ -47,22 +47,7 @@ actor OperationDriver: FaultDriver {
             for member in members {
                 self.results.append(try await admin.rotateCertificate(of: member))
             }
-        case .oldDisk:
-            defer {
-                for path in cluster.storage(of: members[0]) {
-                    try? Files.remove(ResolvedCluster.staged(path))
-                }
-            }
-            let copy = try await admin.procedures.copyDisk(of: members[0])
-            let pending = try await self.begin(fault, on: members)
-            self.results = [copy]
-            do { try await admin.procedures.revertDisk(of: members[0]) } catch {
-                // The member must still be started.
-                self.results.append(
-                    .result(members[0].name, "was not reverted: \(error)", passed: false)
-                )
-            }
-            self.results += try await admin.complete(pending)
+        case .oldDisk: self.results = try await self.restartOnOldDisk(members[0], for: fault)
         case .emptyDisk:
             let pending = try await self.begin(fault, on: members)
             var loss = await ServiceAdmin(admin: admin).emptyDisk(of: members[0])
@@ -94,6 +79,30 @@ actor OperationDriver: FaultDriver {
             )
         }
         self.results += self.hosts.changes
+    }
+
+    private func restartOnOldDisk(
+        _ member: ResolvedMember,
+        for fault: ActiveFault
+    ) async throws -> [ProbeResult] {
+        let admin = self.admin
+        let copies = await admin.roster.cluster.storage(of: member).map(ResolvedCluster.staged)
+        defer { for path in copies { try? Files.remove(path) } }
+        var results: [ProbeResult]
+        let pending: PendingOperation
+        do {
+            results = [try await admin.procedures.copyDisk(of: member)]
+            pending = try await self.begin(fault, on: [member])
+        } catch {
+            await admin.injector.noteFailedRevert(of: member.name, by: fault.id)
+            throw error
+        }
+        do { try await admin.procedures.revertDisk(of: member) } catch {
+            await admin.injector.noteFailedRevert(of: member.name, by: fault.id)
+            // The member must still be started.
+            results.append(.result(member.name, "was not reverted: \(error)", passed: false))
+        }
+        return try await results + admin.complete(pending)
     }
 
     /// The members that a forced restore leaves out.

@@ -1,6 +1,7 @@
 import Faults
 import Histories
 import LabEvents
+import Platform
 import TestSupport
 import Testing
 
@@ -24,6 +25,23 @@ import Testing
         )
         #expect(history.events(of: MemberCrash.self).contains { $0.event.member == "n2" })
         #expect(history.events(of: RestoreEvent.self).count == 1)
+        let revertedAt = try #require(history.faults.compactMap(\.revertedAt).first)
+        let changes = history.events(of: MemberStateEvent.self).filter {
+            $0.event.member == "n2" && [.started, .exited].contains($0.event.state)
+        }
+        #expect(changes.last { $0.time < revertedAt }?.event.state == .exited)
+        #expect(changes.first { $0.time > revertedAt }?.event.state == .started)
+    }
+
+    @Test func `old-disk records that a failed copy spared the member`() async throws {
+        let shell = try Shell(
+            experiment: "rate: 20\nduration: 2s\nschedule: [{at: 1s, fault: old-disk n2}]"
+        )
+        let script = Array("#!/bin/sh\nexit 1\n".utf8)
+        try Files.writeAtomically(script, to: shell.path("cp"), mode: 0o755)
+        let path = "\(shell.scratch.path):\(shell.environment["PATH"] ?? "")"
+        try await shell.expect(2, "run try.yaml --store tern", with: ["PATH": path])
+        #expect(try shell.history().faults.map(\.spared) == [["n2"]])
     }
 
     @Test func `a member's repeated replacement is recorded each time`() async throws {

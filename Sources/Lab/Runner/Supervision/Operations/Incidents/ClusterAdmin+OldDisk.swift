@@ -61,6 +61,7 @@ extension ClusterAdmin {
             }
         }
         try MemberStorage(dataDirectory: ResolvedCluster.staged(member.dataDirectory)).markDamaged()
+        await self.injector.noteRevert(by: self.faultID)
         for path in cluster.storage(of: member) {
             try await self.discard(path, of: member)
             try LocalFiles().move(ResolvedCluster.staged(path), to: path)

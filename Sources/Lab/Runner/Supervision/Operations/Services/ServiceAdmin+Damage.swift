@@ -67,6 +67,7 @@ extension ServiceAdmin {
         guard try files.differs(from: copy) else {
             throw ControlError("none of its files has changed since the copy")
         }
+        await self.admin.injector.noteRevert(by: self.admin.faultID)
         try files.moveAside()
         try LocalFiles().move(copy.root, to: files.root)
     }
