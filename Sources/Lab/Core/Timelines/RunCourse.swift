@@ -82,11 +82,13 @@ package struct RunCourse: Sendable {
             lastRequest: requests.end
         )
         self.setup = RecordedSetup(of: history)
+        self.exits = UnplannedExit.all(in: history, faults: faults)
         let causes = Attribution(
             to: faults,
             timeline,
             self.setup,
             instances: program.instances,
+            exits: self.exits,
             end: duration
         )
         let labelled = causes.attributed(losses, majority)
@@ -133,7 +135,6 @@ package struct RunCourse: Sendable {
         let startDelays = history.startDelays(until: duration)
         self.startDelays = startDelays
         self.requestsInStartDelays = startDelays.map { index.failures(calledIn: $0).total }.sum
-        self.exits = UnplannedExit.all(in: history, faults: faults)
         self.catchUps = CatchUps(history: history, timeline, states)
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)

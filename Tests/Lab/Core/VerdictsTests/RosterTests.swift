@@ -85,8 +85,8 @@ private struct Run {
             FaultRecord(fields: fields.map { ($0.name, $0.value) })?.processEvents ?? []
     }
 
-    /// A write every 100 ms for 20 s, which fails during `outage`.
-    mutating func write(except outage: Range<Int64>, restoredAt restore: Int64 = .max) {
+    /// A write every 100 ms for 20 s, which fails during `outages`.
+    mutating func write(except outages: Range<Int64>..., restoredAt restore: Int64 = .max) {
         let key = self.history.symbols.intern("a")
         let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
         var revision: Int64 = 1
@@ -100,7 +100,7 @@ private struct Run {
                 at: call
             )
             revision = time == restore ? 1 : revision
-            guard !outage.contains(time) else {
+            guard !outages.contains(where: { $0.contains(time) }) else {
                 self.history.complete(id, outcome: .fail, error: 0, at: call + 1)
                 continue
             }
@@ -194,6 +194,28 @@ extension Range<Int64> {
         let time = 400 * Run.millisecond
         #expect(course.outages.map(\.leadership) == [.changed(after: time, member: "n2", term: 3)])
         #expect(course.outages.map(\.termsBurnt) == [1])
+    }
+}
+
+@Suite struct OutageCauseTests {
+    private var run = Run()
+
+    @Test mutating func `a fault does not explain a leader's earlier exit`() {
+        self.run.process("n1", ["exited": 4_990])
+        self.run.fault("pause n3", ["n3"], 5_020..<5_500)
+        self.run.leads("n2", 6, at: 7_000)
+        self.run.write(except: 5_000..<7_000)
+        let course = self.run.course
+        #expect(course.elections.map(\.fault) == [nil])
+        #expect(course.writes.outages.map(\.fault) == [nil])
+    }
+
+    @Test mutating func `an election does not explain an outage after the next write`() {
+        self.run.fault("kill n1", ["n1"], 1_000..<2_000)
+        self.run.leads("n2", 6, at: 2_990)
+        self.run.fault("full-disk n2", ["n2"], 3_050..<6_000)
+        self.run.write(except: 1_000..<3_000, 3_100..<6_000)
+        #expect(self.run.course.writes.outages.map(\.fault) == [0, 1])
     }
 }
 

@@ -29,6 +29,8 @@ struct Attribution {
     private let candidates: [Candidate]
     private let timeline: RunTimeline
     private let components: [String]
+    /// In order of time.
+    private let exits: [UnplannedExit]
 
     /// Faults on `instances`, the processes of the user's program, cause nothing in the cluster.
     ///
@@ -38,11 +40,13 @@ struct Attribution {
         _ timeline: RunTimeline,
         _ setup: RecordedSetup,
         instances: [String],
+        exits: [UnplannedExit],
         end: Int64
     ) {
         let controllers = setup.components.filter { !setup.apiRoutes.contains($0) }
         self.timeline = timeline
         self.components = setup.components
+        self.exits = exits
         self.candidates = faults.enumerated().filter {
             !$1.touches(instances) && !$1.touchesOnly(controllers)
         }.map {
@@ -92,10 +96,10 @@ struct Attribution {
             let restore = restores[
                 restores.countInFront { $0.time.upperBound < time.lowerBound }...
             ].first
-            let election = elections.overlapping(
-                time.lowerBound - Self.promptness..<time.upperBound
-            ).last {
-                election in
+            // An election that was over by the last acknowledgement does not explain this outage.
+            let earlier = answers.moments[..<answers.moments.countInFront { $0 <= time.lowerBound }]
+            let earliest = max(time.lowerBound - Self.promptness, earlier.last ?? .min)
+            let election = elections.overlapping(earliest..<time.upperBound).last { election in
                 election.time.lowerBound <= onset.upperBound
                     && !self.isRequested(election.fault, after: onset.upperBound + Self.promptness)
             }
@@ -133,7 +137,9 @@ struct Attribution {
         _ onset: ClosedRange<Int64>,
         leader: String
     ) -> (position: Int, ground: Ground)? {
-        let ranked = candidates.map { fault in
+        // A leader that exited by itself was not lost to a later fault.
+        let latestRequest = self.exitTime(of: leader, at: onset) ?? .max
+        let ranked = candidates.filter { $0.time.lowerBound <= latestRequest }.map { fault in
             let ground = self.ground(of: fault, onset, leader: leader)
             let changes = [fault.time.lowerBound, fault.record.start, fault.time.upperBound]
             let distance = changes.filter { $0 <= onset.upperBound }.map {
@@ -143,6 +149,13 @@ struct Attribution {
             return (position: fault.position, rank: (ground, severity, -(distance ?? .max)))
         }
         return ranked.max { $0.rank < $1.rank }.map { ($0.position, $0.rank.0) }
+    }
+
+    /// The time of a member's unplanned exit at an onset; the first request to fail may come a little later.
+    private func exitTime(of member: String, at onset: ClosedRange<Int64>) -> Int64? {
+        let first = self.exits.countInFront { $0.time < onset.lowerBound - History.canaryInterval }
+        return self.exits[first...].prefix { $0.time <= onset.upperBound }
+            .first { $0.process == member }?.time
     }
 
     private func ground(of fault: Candidate, _ onset: ClosedRange<Int64>, leader: String) -> Ground
