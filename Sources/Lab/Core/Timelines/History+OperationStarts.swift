@@ -3,7 +3,7 @@ package import Histories
 import LabEvents
 
 extension History {
-    /// When a member first started on the disk that an operation damaged; nil if it never did.
+    /// When an operation first started a member on its new or damaged disk; nil if it never did.
     ///
     /// `old-disk` lets its member run on its own files for a while, and a start in that time does not count.
     package func firstStart(of member: String, by operation: FaultRecord) -> Int64? {

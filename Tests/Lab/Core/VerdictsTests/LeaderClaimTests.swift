@@ -91,6 +91,28 @@ import Verdicts
         #expect(self.judgement().explanations.map(\.member) == (isViolated ? ["db2"] : []))
     }
 
+    @Test(arguments: [(3_000...4_000, 1), (6_000...7_000, 0)] as [(ClosedRange<Int64>, Int)])
+    mutating func `a replacement excuses only the claims of the new process`(
+        time: ClosedRange<Int64>,
+        overlaps: Int
+    ) throws {
+        let end = 8_000 * Self.millisecond
+        let replacement = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "replace db2"),
+            resolved: ["db2"],
+            requestedStart: 2_000 * Self.millisecond,
+            requestedEnd: end
+        )
+        self.history.events += [
+            MemberStateEvent(.started, of: "db2").event(at: 5_000 * Self.millisecond),
+            FaultStateEvent(replacement, origin: 0).event(at: end),
+        ]
+        self.claim("db1", 0...10_000)
+        self.claim("db2", time)
+        #expect(self.judgement().course.claims.overlaps.count == overlaps)
+    }
+
     @Test mutating func `the term of etcd's status alone proves no second leader`() {
         self.history.header = []
         self.claim("n1", term: 2, 0...1_000, service: "")

@@ -41,10 +41,7 @@ package struct LeaderClaims: Sendable {
         }
         let joins = faults.filter { $0.fault.has(.rejoins) }
         self.ofMembers = self.all.filter { claim in
-            !joins.contains {
-                $0.resolved.contains(claim.member)
-                    && [claim.since, claim.until].allSatisfy($0.window(until: .max).contains)
-            }
+            !joins.contains { Self.isMade(claim, whileJoiningIn: $0, history) }
         }
         var open: [LeaderClaim] = []
         for claim in self.ofMembers {
@@ -61,6 +58,19 @@ package struct LeaderClaims: Sendable {
             }
             open.append(claim)
         }
+    }
+
+    /// A member joins from the operation's start of it on. Until then, its old process is a full member.
+    private static func isMade(
+        _ claim: LeaderClaim,
+        whileJoiningIn operation: FaultRecord,
+        _ history: History
+    ) -> Bool {
+        guard operation.resolved.contains(claim.member),
+            [claim.since, claim.until].allSatisfy(operation.window(until: .max).contains),
+            let start = history.firstStart(of: claim.member, by: operation)
+        else { return false }
+        return start <= claim.since
     }
 
     /// etcd reports the term of its last applied entry, which is its own only if a new write has that term too.
