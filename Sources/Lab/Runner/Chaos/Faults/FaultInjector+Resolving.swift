@@ -42,7 +42,8 @@ extension FaultInjector {
                 try self.requireNoOperation(against: fault, on: action.members)
                 try await driver.check(fault, action)
                 try self.requireNoOperation(against: fault, on: action.members)
-                return (driver, action, requested)
+                // An operation's checks can take seconds, in which it causes no failure and excuses no exit.
+                return (driver, action, fault.operation == nil ? requested : MonotonicClock.now())
             } catch is FaultNotReady where ContinuousClock.now < deadline {
                 try await Task.sleep(for: .milliseconds(50))
             }

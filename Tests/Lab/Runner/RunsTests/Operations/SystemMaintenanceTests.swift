@@ -168,6 +168,22 @@ import Testing
         #expect(result.errors.contains("s finishing |"), "the hand-over outlasts the load")
     }
 
+    @Test func `damage excuses no crash during the checks before it`() async throws {
+        let experiment = """
+            workload: none
+            program: {command: [sleep, "1000"]}
+            duration: 3s
+            schedule: [{at: 1s, fault: corrupt db2 --file ticks}]
+            """
+        let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
+        let check = "test -e checked || { touch checked crash-db2; sleep 2; }"
+        let cluster = Self.cluster
+            .replacing("timeout: 5s", with: "timeout: 5s\n        caughtUp: [sh, -c, '\(check)']")
+            .replacing("ready:", with: "restart: always\n      ready:")
+        try Self.write(cluster, in: shell)
+        #expect(try await shell.expect(1, "run try.yaml").contains("db2 crashed"))
+    }
+
     @Test func `a run holds through a rolling restart and a damaged spare`() async throws {
         let shell = try Shell()
         try shell.write(try await shell.succeed("init", "--system").output, to: "toy.yaml")
