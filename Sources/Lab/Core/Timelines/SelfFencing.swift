@@ -18,6 +18,7 @@ package struct SelfFencing {
     private let rosters: [(time: Int64, event: RosterEvent)]
     private let faults: [FaultRecord]
     private let runtimeErrors: [(time: Int64, event: MemberCrash)]
+    private let changes: [String: [(time: Int64, event: MemberStateEvent)]]
 
     package init(in history: History, faults: [FaultRecord]) {
         self.rosters =
@@ -25,6 +26,10 @@ package struct SelfFencing {
         self.members = Self.members(in: self.rosters.last?.event.entries ?? [])
         self.faults = faults.map(Self.withoutSparedMembers)
         self.runtimeErrors = history.events(of: MemberCrash.self).filter(\.event.isRuntimeError)
+        self.changes = Dictionary(
+            grouping: history.events(of: MemberStateEvent.self),
+            by: \.event.member
+        )
     }
 
     /// A disk fault has acted on just the members that got an error, even if its probe failed for the others.
@@ -78,17 +83,31 @@ package struct SelfFencing {
             .filter { !isPanic || $0.contains(member) }
         let states = recent.flatMap { fault in
             let start = max(since, fault.window(until: .max).lowerBound)
-            return services.flatMap { Self.states(of: $0, under: recent, at: start) }
+            let interrupted = roster.map(\.member).filter {
+                self.wasInterrupted($0, from: start, to: time)
+            }
+            return services.flatMap {
+                Self.states(of: $0, under: recent, interrupted: interrupted, at: start)
+            }
         }
         if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .cutOff }
         let worstCases = states.map { Self.worstCase(of: $0, under: recent) }
         return worstCases.contains { Self.isCutOff(member, from: $0) } ? .possiblyCutOff : nil
     }
 
-    /// The possible states of a service, since an operation in progress may have stopped any one of its members.
+    /// Whether a member's process was not running and ready at some time of a period.
+    private func wasInterrupted(_ member: String, from start: Int64, to end: Int64) -> Bool {
+        guard let last = self.changes[member]?.last(where: { $0.time <= end }) else { return false }
+        return last.time > start || ![.ready, .running].contains(last.event.state)
+    }
+
+    /// The possible states of a service, since an operation in progress takes out one member at a time.
+    ///
+    /// Unless it changes the membership, that can only be one of the `interrupted` members.
     private static func states(
         of service: [String],
         under faults: [FaultRecord],
+        interrupted: [String],
         at time: Int64
     ) -> [Reachability] {
         let state = Reachability(members: service, under: faults, at: time)
@@ -96,8 +115,13 @@ package struct SelfFencing {
             $0.isOperation && $0.fault.has(.restartsMembers)
                 && $0.window(until: .max).contains(time)
         }
+        let absent = operations.flatMap { operation in
+            let changesMembership =
+                operation.fault.has(.addsMember) || operation.fault.has(.removesMember)
+            return operation.resolved.filter { changesMembership || interrupted.contains($0) }
+        }
         return [state]
-            + operations.flatMap(\.resolved).map { stopped in
+            + absent.map { stopped in
                 var state = state
                 state.down.insert(stopped)
                 return state

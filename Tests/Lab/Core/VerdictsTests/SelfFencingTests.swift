@@ -90,9 +90,10 @@ import Verdicts
         }
     }
 
-    /// The second step takes from 12 s to 24 s to have its effect, and db1 exits in between.
+    /// The second step takes from 12 s to 24 s to have its effect, and db1 exits in between, after db2 has stopped.
     @Test(arguments: [
         ("isolate db3", "upgrade db2", true), ("isolate db2", "upgrade db2", false),
+        ("isolate db2", "upgrade db2 db3", false), ("isolate db2", "replace db3", true),
         ("isolate db3", "move-leader db2", false), ("isolate db3", "power-loss db1", true),
     ])
     func `a step in progress can cut a member off`(
@@ -111,8 +112,31 @@ import Verdicts
             effectiveStart: (fault.kind == .powerLoss ? 12 : 24) * Self.second,
             effectiveEnd: 25 * Self.second
         )
-        let history = try self.history(under: first, [])
+        let stop = MemberStateEvent(.stopping, of: "db2").event(at: 12 * Self.second)
+        let history = try self.history(under: first, [stop])
         let explanation = SelfFencing(in: history, faults: history.faults + [step])
+            .explanation(forExitOf: "db1", signal: nil, startedAt: 0, at: 13 * Self.second)
+        #expect(explanation == (isCutOff ? .cutOff : nil))
+    }
+
+    /// The isolation of db3 begins at 10 s.
+    @Test(arguments: [(9, false), (11, true)] as [(Int64, Bool)])
+    func `a peer that an upgrade had restarted before a fault cuts nobody off`(
+        readyAt: Int64,
+        isCutOff: Bool
+    ) throws {
+        let upgrade = FaultRecord(
+            id: 2,
+            fault: try Fault(parsing: "upgrade @all"),
+            resolved: ["db1", "db2", "db3"],
+            requestedStart: 7 * Self.second
+        )
+        let restart = [
+            MemberStateEvent(.stopping, of: "db2").event(at: 8 * Self.second),
+            MemberStateEvent(.ready, of: "db2").event(at: readyAt * Self.second),
+        ]
+        let history = try self.history(under: "isolate db3", restart)
+        let explanation = SelfFencing(in: history, faults: history.faults + [upgrade])
             .explanation(forExitOf: "db1", signal: nil, startedAt: 0, at: 13 * Self.second)
         #expect(explanation == (isCutOff ? .cutOff : nil))
     }
