@@ -126,6 +126,12 @@ package struct RunTimeline: Sendable {
             .map(\.time.lowerBound)
     }
 
+    /// Whether a member has no process from a time until the end of the run.
+    package func staysDown(_ member: String, from time: Int64) -> Bool {
+        guard let last = self.spans(of: member).last else { return false }
+        return last.state == .down && last.time.lowerBound <= time
+    }
+
     package func dies(_ member: String, in time: Range<Int64>) -> Bool {
         let times = self.deaths[member] ?? []
         return times[times.countInFront { $0 < time.lowerBound }...].first.map(time.contains)

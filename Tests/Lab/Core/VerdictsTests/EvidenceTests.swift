@@ -183,6 +183,23 @@ import Verdicts
         expectWording([verdict.sentence], variant)
     }
 
+    @Test func `writes that an interruption prevented are not called failed`() throws {
+        let lines = Self.sample.split(separator: "\n").prefix { !$0.contains("last-write") }
+        let verdict = try self.judge(lines.joined(separator: "\n") + "\n")
+        let progress = try #require(verdict.results.first { $0.name == .progress })
+        #expect(progress.sentence == "The run ended before it could prove progress.")
+    }
+
+    @Test func `writes prove no recovery of a member that stayed down`() throws {
+        let events = """
+            {"type":"event","time":7,"event":"member","member":"n1","state":"exited"}
+            {"type":"event","time":8,"event":"phase","name":"final"}
+
+            """
+        let results = try self.judge(Self.sample + events).results
+        #expect(results.first { $0.name == .progress }?.status == .inconclusive)
+    }
+
     @Test func `one serving endpoint suffices`() throws {
         let text = Self.sample.replacing(
             #""members":"n1""#,

@@ -1,3 +1,4 @@
+import Faults
 import Histories
 import LabEvents
 import TerminalText
@@ -7,13 +8,13 @@ import Timelines
 ///
 /// etcd promises none of these within a given time, so missing progress is never a violation.
 struct ProgressChecker: Checker {
+    private static let earlyEnd = "The run ended before it could prove progress."
+
     let name = CheckName.progress
 
     func check(_ course: RunCourse) -> ExpectationResult {
         let history = course.history
-        guard let progress = FinalProgress(of: history) else {
-            return .undecided("The run ended before it could prove progress.")
-        }
+        guard let progress = FinalProgress(of: history) else { return .undecided(Self.earlyEnd) }
         let plan = progress.plan
         let error = progress.lastError.map { ": \($0)" } ?? ""
         var missing: [String] = []
@@ -35,7 +36,23 @@ struct ProgressChecker: Checker {
             missing.append("\(Figures.quantity(alive.count, "abandoned lease")) did not expire")
         }
         guard missing.isEmpty else {
+            let wasInterrupted = history.events(of: Undecided.self).map(\.event).contains(
+                .unfinished
+            )
+            // A lab that was killed has recorded no interruption.
+            let hasNoAnswer =
+                progress.writers.isEmpty && progress.lastError == nil && failedRead == nil
+            if wasInterrupted || hasNoAnswer { return .undecided(Self.earlyEnd) }
             return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
+        }
+        // A client that follows the leader also commits the writes for a member that is down.
+        let end = course.timeline.start(of: .final) ?? .min
+        let down = course.timeline.voters(at: end).filter {
+            plan.members.contains($0) && course.timeline.staysDown($0, from: end)
+                && !course.faults.haveDamaged($0, at: end)
+        }
+        guard down.isEmpty else {
+            return .undecided("Writes committed, but \(down.joined(separator: ", ")) stayed down.")
         }
         return .met(self.evidence(of: progress, in: course, error: error))
     }
