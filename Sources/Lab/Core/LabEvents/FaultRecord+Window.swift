@@ -62,7 +62,7 @@ extension FaultRecord {
         case .effective: return nil
         case _ where self.isOperation:
             let reason = failed.map { ": \(self.clause(for: $0))" } ?? ""
-            return "The operation \(self.title) failed\(reason)."
+            return "The operation \(self.title) failed\(reason)\(reason.hasSuffix(".") ? "" : ".")"
         case _ where self.earlyEnd != nil:
             return "The fault \(self.title) ended early\(seen ?? "")."
         case .ineffective: return "The fault \(self.title) did not take effect\(seen ?? "")."

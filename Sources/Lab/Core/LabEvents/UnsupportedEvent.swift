@@ -1,6 +1,6 @@
 package import Histories
 
-/// A fault of the schedule that `--skip-unsupported` left out.
+/// A step that was left out, by `--skip-unsupported` or because it could not run.
 package struct UnsupportedEvent: RunEvent, Hashable {
     package static let eventName = "unsupported"
 

@@ -111,8 +111,7 @@ extension Judgement {
         let late = self.course.faults.count(where: \.missedItsCondition)
         let parts = [
             skipped > 0 ? "skipped \(Figures.quantity(skipped, "optional fault"))" : nil,
-            unsupported > 0
-                ? "left out \(Figures.quantity(unsupported, "unsupported fault"))" : nil,
+            unsupported > 0 ? "left out \(Figures.quantity(unsupported, "step"))" : nil,
             missed > 0 ? "missed \(Figures.quantity(missed, "crash point"))" : nil,
             late > 0 ? "missed \(Figures.quantity(late, "condition"))" : nil,
         ].compactMap(\.self)

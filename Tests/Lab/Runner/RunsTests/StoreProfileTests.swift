@@ -66,7 +66,7 @@ import Testing
         )
         #expect(try await shell.expect(64, "run try.yaml").contains("--skip-unsupported"))
         let output = try await shell.expect(0, "run try.yaml --skip-unsupported", with: self.path())
-        #expect(output.contains("1 unsupported fault") && output.contains("lacks leader"))
+        #expect(output.contains("left out 1 step") && output.contains("lacks leader"))
         #expect(try shell.history().faults.map(\.fault.kind) == [.pause])
     }
 

@@ -56,7 +56,7 @@ extension ServiceAdmin {
         try await Task.sleep(for: Self.copyAge)
         return .result(
             member.name,
-            "ran for \(SpanText.whole(Self.copyAge)) after the copy of its disk"
+            "had its disk copied, and the lab then waited for \(SpanText.whole(Self.copyAge))"
         )
     }
 
