@@ -45,9 +45,11 @@ extension ClusterAdmin {
             guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
             guard version >= current else {
                 let advice =
-                    current.minor < 6
-                    ? "give --binary with the path of etcd \(current)"
-                    : "use tern downgrade to go back by one minor version"
+                    if current.minor >= 6 {
+                        "use tern downgrade to go back by one minor version"
+                    } else {
+                        "give --binary with the path of etcd \(current) or 3.\(current.minor + 1), or \(Self.restoreAdvice)"
+                    }
                 throw refusal(
                     "etcd \(version) cannot join a cluster at version \(current); \(advice)"
                 )

@@ -8,6 +8,10 @@ import Faults
 import LabPlatform
 
 extension ClusterAdmin {
+    /// The way to an older minor version from one before 3.6.
+    static let restoreAdvice =
+        "restore a backup on the older release instead, which loses the writes since it was saved"
+
     /// The version that a downgrade to this store leads to; throws if it is not possible.
     func downgradeTarget(on store: MemberStore) async throws -> MinorVersion {
         // The members' own versions are still the old one if an earlier attempt has enabled the downgrade.
@@ -15,8 +19,12 @@ extension ClusterAdmin {
         guard let current = versions.max(), current.minor >= 6,
             let target = MinorVersion("3.\(current.minor - 1)")
         else {
+            let advice =
+                await self.canSwitch(to: store)
+                ? "use upgrade with that binary instead, since it supports the cluster's version"
+                : Self.restoreAdvice
             throw ControlError(
-                "cannot downgrade: etcd's procedure starts from version 3.6; restore a backup on the older release instead, which loses the writes since it was saved",
+                "cannot downgrade: etcd's procedure starts from version 3.6; \(advice)",
                 exitCode: 64
             )
         }
@@ -27,6 +35,14 @@ extension ClusterAdmin {
             )
         }
         return target
+    }
+
+    /// Whether a store is an etcd of the cluster's version that not every member runs yet.
+    private func canSwitch(to store: MemberStore) async -> Bool {
+        guard store.kind == .etcd, await self.roster.cluster.stores != [store],
+            let current = try? await self.clusterVersion()
+        else { return false }
+        return MinorVersion(store.version) == current
     }
 
     /// Validates and enables a downgrade, and waits until every member is ready for the older release.
