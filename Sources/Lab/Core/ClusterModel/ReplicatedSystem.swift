@@ -75,7 +75,7 @@ extension ResolvedCluster {
 
     /// The recorded name of the system or the stores under test.
     package var subjectName: String {
-        self.system?.name ?? self.stores.map(\.recordedName).joined(separator: ", ")
+        self.system?.name ?? self.reportedStores.map(\.recordedName).joined(separator: ", ")
     }
 
     package var serviceGroups: [ReplicatedSystem.Group] { self.system?.groups ?? [] }

@@ -75,6 +75,25 @@ extension ResolvedCluster {
             )
     }
 
+    /// A member's store, with the version of etcd that it is set to emulate, if that is not its own.
+    package func reportedStore(of member: ResolvedMember) -> MemberStore {
+        var store = self.store(of: member)
+        if store.kind.has(.emulatesOlderVersions),
+            let series = member.setting(ResolvedMember.compatibilitySetting),
+            EtcdRelease(series)?.includes(store.version) == false
+        {
+            store.version = series
+        }
+        return store
+    }
+
+    /// The distinct stores that the members report, in their order.
+    package var reportedStores: [MemberStore] {
+        self.members.map(self.reportedStore(of:)).reduce(into: []) {
+            if !$0.contains($1) { $0.append($1) }
+        }
+    }
+
     /// The distinct stores of the members, in their order.
     package var stores: [MemberStore] {
         self.members.map(self.store(of:)).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
@@ -127,6 +146,18 @@ extension ResolvedMember {
     ///
     /// An upgrade may add it.
     package static let compatibilitySetting = "compat-version"
+
+    /// What a flag of the store is set to, by itself or by its variable in the environment.
+    package func setting(_ flag: String) -> String? {
+        let variable = Self.variable(for: flag)
+        return self.extraFlags.first { $0.name == flag }?.value
+            ?? self.environment.first { $0.name == variable }?.value
+    }
+
+    /// The environment variable that stands for a flag of the store.
+    package static func variable(for flag: String) -> String {
+        "ETCD_" + flag.uppercased().replacing("-", with: "_")
+    }
 
     fileprivate func hasSameUnit(as other: ResolvedMember) -> Bool {
         self.name == other.name && self.remoteHost == other.remoteHost

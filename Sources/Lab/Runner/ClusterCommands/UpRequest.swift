@@ -59,7 +59,7 @@ package struct UpRequest: Sendable {
             let stores = cluster.stores + cluster.original.stores
             if stores.contains(where: store.includes) { return }
             throw ControlError(
-                "cluster \(self.source) runs on \(ClusterText.stores(cluster.stores)); omit --store, or"
+                "cluster \(self.source) runs on \(ClusterText.stores(cluster.reportedStores)); omit --store, or"
                     + " \(cluster.upgradeAdvice(to: store))",
                 exitCode: 64
             )

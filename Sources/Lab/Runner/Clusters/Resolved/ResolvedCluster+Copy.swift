@@ -62,7 +62,7 @@ extension ResolvedCluster {
 
     private var releaseDifference: String? {
         guard self.hasSubstituteRelease, let release = self.release else { return nil }
-        let store = StoreName.text(self.original.stores[0].recordedName)
+        let store = StoreName.text(self.original.reportedStores[0].recordedName)
         guard release != EtcdRelease.unknown else {
             return
                 "The etcd release of your cluster is unknown, and this copy runs \(store). Set it in store.release."

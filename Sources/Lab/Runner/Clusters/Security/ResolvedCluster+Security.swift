@@ -16,18 +16,6 @@ extension ResolvedMember {
         (port == .peer ? self.listenPeerURL : self.listenClientURL).isSecure
     }
 
-    /// What a flag of the store is set to, by itself or by its variable in the environment.
-    package func setting(_ flag: String) -> String? {
-        let variable = Self.variable(for: flag)
-        return self.extraFlags.first { $0.name == flag }?.value
-            ?? self.environment.first { $0.name == variable }?.value
-    }
-
-    /// The environment variable that stands for a flag of the store.
-    package static func variable(for flag: String) -> String {
-        "ETCD_" + flag.uppercased().replacing("-", with: "_")
-    }
-
     /// Whether the port shows a certificate that the member has signed itself.
     package func signsItself(_ port: MemberPort) -> Bool {
         self.isOn(port.flag("auto-tls")) && self.setting(port.flag("cert-file")) == nil

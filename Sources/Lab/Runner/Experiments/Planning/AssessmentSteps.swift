@@ -180,7 +180,8 @@ struct AssessmentSteps {
 
     private mutating func addUpgrade(to target: MemberStore) throws {
         let origin = self.cluster.stores[0]
-        let (old, new) = (StoreName.text(origin.recordedName), StoreName.text(target.recordedName))
+        let old = StoreName.text(origin.recordedName, short: true)
+        let new = StoreName.text(target.recordedName, short: true)
         let (from, to) = (
             MinorVersion(origin.version)?.minor ?? 0, MinorVersion(target.version)?.minor ?? 0
         )

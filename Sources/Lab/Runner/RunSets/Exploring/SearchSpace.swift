@@ -142,7 +142,7 @@ package struct SearchSpace: Sendable {
     private mutating func prepareStores(of resolved: ResolvedCluster) throws {
         try resolved.checkIsLaunchable()
         let targets = try self.upgradeTargets.map { try MemberStore.find(upgradeTarget: $0) }
-        self.storeName = ClusterText.stores(resolved.stores + targets)
+        self.storeName = ClusterText.stores(resolved.reportedStores + targets)
         if let path = Environment.get("TERN_ETCD"),
             resolved.stores.contains(where: { $0.kind.has(.etcdRelease) })
         {

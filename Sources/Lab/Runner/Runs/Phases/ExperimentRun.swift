@@ -53,7 +53,7 @@ package struct ExperimentRun: Sendable {
                 "program \($0.text) as \($0.names.joined(separator: ", ")), with its output in logs/"
             }
         let services = cluster.serviceGroups.map { "\($0.count) × \($0.service.name)" }
-        let own = cluster.storeMembers.map(cluster.store(of:))
+        let own = cluster.storeMembers.map(cluster.reportedStore(of:))
         let members = services + (own.isEmpty ? [] : ["\(own.count) × \(ClusterText.stores(own))"])
         self.session.announce(
             on: "\(cluster.name) (\(members.joined(separator: ", ")))",

@@ -132,7 +132,7 @@ actor RunEvents {
     func record(_ cluster: ResolvedCluster, at time: Int64) {
         let event = RosterEvent(
             entries: cluster.members.map { member in
-                let store = cluster.store(of: member)
+                let store = cluster.reportedStore(of: member)
                 return RosterEvent.Entry(
                     member: member.name,
                     isLearner: member.isLearner ?? false,

@@ -120,10 +120,20 @@ import Testing
             experiment:
                 "rate: 50\nduration: 2s\nsequential: true\nschedule: [{at: 1s, fault: downgrade}]"
         )
-        #expect(
-            try await shell.run(store: "tern").faults.first?.probes.last?.detail
-                == "is at version 3.5 on every member"
-        )
+        let history = try await shell.run(store: "tern")
+        #expect(history.faults.first?.probes.last?.detail == "is at version 3.5 on every member")
+        let roster = try #require(history.events(of: RosterEvent.self).last).event
+        #expect(roster.entries.map(\.version) == ["3.5", "3.5", "3.5"])
+    }
+
+    @Test func `a refused downgrade names the way back that loses nothing`() async throws {
+        try await Shell.use { shell in
+            try await shell.succeed("up", "three", "--store", "etcd")
+            try await shell.succeed("upgrade", "n1", "--store", "tern")
+            let refusal = try await shell.expect(64, "downgrade --store etcd")
+            #expect(refusal.contains("use upgrade"))
+            try await shell.succeed("upgrade", "n1", "--store", "etcd")
+        }
     }
 
     @Test(arguments: ["full-quota", "expire-cert n1", "delay n1 10ms --at sync"])
