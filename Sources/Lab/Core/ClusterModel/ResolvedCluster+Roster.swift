@@ -75,14 +75,14 @@ extension ResolvedCluster {
             )
     }
 
-    /// A member's store, with the version of etcd that it is set to emulate, if that is not its own.
+    /// A member's store, with the version of etcd that it is set to emulate.
     package func reportedStore(of member: ResolvedMember) -> MemberStore {
         var store = self.store(of: member)
         if store.kind.has(.emulatesOlderVersions),
-            let series = member.setting(ResolvedMember.compatibilitySetting),
-            EtcdRelease(series)?.includes(store.version) == false
+            let series = EtcdRelease(member.setting(ResolvedMember.compatibilitySetting)),
+            let release = EmulatedRelease.allCases.first(where: { series.includes($0.rawValue) })
         {
-            store.version = series
+            store.version = release.rawValue
         }
         return store
     }

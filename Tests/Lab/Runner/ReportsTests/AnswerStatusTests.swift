@@ -28,6 +28,7 @@ import Verdicts
     /// An assessment with all its evidence, unless the arguments take some away.
     private func run(
         _ header: KeyValuePairs<String, String> = [:],
+        release: String? = "3.6.14",
         upgradingTo target: String = "3.7.1",
         restoring revision: Int64 = 1,
         omitting omitted: AssessedStep.Topic? = nil,
@@ -36,7 +37,7 @@ import Verdicts
         // The first field of a name counts.
         var run = AssessedRun(header)
         run.set("zones", "n1=a n2=b n3=c")
-        run.set("release", "3.6.14")
+        if let release { run.set("release", release) }
         run.set("apiservers", "api1")
         run.set("assessCommand", "tern run assess")
         run.results = [.linearizable, .lostAcks, .agreement].map {
@@ -229,6 +230,21 @@ import Verdicts
     func `the real release decides on data`(_ release: String, _ status: Answer.Status) throws {
         let answer = try self.answer(.data, self.run(["release": release, "differsIn": "release"]))
         #expect(answer.status == status && answer.text.hasSuffix("in its release."))
+    }
+
+    @Test(arguments: [("3.5.16", Answer.Status.no), ("3.5.32", .yes)])
+    func `the release of a mixed cluster is that of its etcd`(
+        _ release: String,
+        _ status: Answer.Status
+    ) throws {
+        var run = try self.run(release: nil, upgradingTo: "3.6.14")
+        let entries = [
+            RosterEvent.Entry(member: "n1", isLearner: false, kind: "etcd", version: release),
+            RosterEvent.Entry(member: "n2", isLearner: false, kind: "tern", version: "3.5.30"),
+            RosterEvent.Entry(member: "n3", isLearner: false, kind: "tern", version: "3.5.30"),
+        ]
+        run.add(RosterEvent(entries: entries), at: 0)
+        #expect(try self.answer(.upgrade, run).status == status)
     }
 
     @Test(arguments: [

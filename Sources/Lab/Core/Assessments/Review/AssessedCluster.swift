@@ -59,11 +59,14 @@ extension RunCourse {
     var initialRelease: EtcdRelease? { self.release(at: self.timeline.start(of: .load) ?? 0) }
 
     /// The oldest release that a member runs or emulates at a time; nil if it is unknown.
+    ///
+    /// In a mixed cluster only etcd counts, because `ternd` does not share the bugs of its release.
     func release(at time: Int64) -> EtcdRelease? {
-        let releases = self.timeline.members.compactMap { member in
-            let role = self.timeline.roles(of: member.name).last { $0.time.lowerBound <= time }
-            return EtcdRelease(role?.entry.version)
+        let entries = self.timeline.members.compactMap { member in
+            self.timeline.roles(of: member.name).last { $0.time.lowerBound <= time }?.entry
         }
+        let ofEtcd = entries.filter { $0.kind == StoreKind.etcd.rawValue }
+        let releases = (ofEtcd.isEmpty ? entries : ofEtcd).compactMap { EtcdRelease($0.version) }
         return releases.min { ($0.minor, $0.patch ?? 0) < ($1.minor, $1.patch ?? 0) }
     }
 }

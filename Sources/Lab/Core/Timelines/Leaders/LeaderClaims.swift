@@ -60,7 +60,7 @@ package struct LeaderClaims: Sendable {
         }
     }
 
-    /// A member joins from the operation's start of it on. Until then, its old process is a full member.
+    /// A member begins to join when the operation starts it; its old process was a full member.
     private static func isMade(
         _ claim: LeaderClaim,
         whileJoiningIn operation: FaultRecord,

@@ -4,9 +4,7 @@ import TLS
 
 package struct ServerConfiguration: Sendable {
     /// The version of etcd whose behaviour is shown where versions differ.
-    package enum Compatibility: Sendable {
-        case v35, v36, v37
-    }
+    package typealias Compatibility = EmulatedRelease
 
     /// Whether a member without data founds a cluster or joins one.
     package enum ClusterState: Sendable {
@@ -144,13 +142,7 @@ package struct ServerConfiguration: Sendable {
 
 extension ServerConfiguration.Compatibility {
     /// The version reported to clients and peers.
-    package var serverVersion: String {
-        switch self {
-        case .v35: "3.5.30"
-        case .v36: "3.6.14"
-        case .v37: "3.7.1"
-        }
-    }
+    package var serverVersion: String { self.rawValue }
 
     package var clusterVersion: String {
         switch self {

@@ -123,7 +123,7 @@ import Testing
         let history = try await shell.run(store: "tern")
         #expect(history.faults.first?.probes.last?.detail == "is at version 3.5 on every member")
         let roster = try #require(history.events(of: RosterEvent.self).last).event
-        #expect(roster.entries.map(\.version) == ["3.5", "3.5", "3.5"])
+        #expect(roster.entries.map(\.version) == ["3.5.30", "3.5.30", "3.5.30"])
     }
 
     @Test func `a refused downgrade names the way back that loses nothing`() async throws {

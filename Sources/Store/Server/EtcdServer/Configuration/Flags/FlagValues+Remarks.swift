@@ -1,3 +1,5 @@
+import Basics
+
 extension FlagValues {
     /// What a user should hear of the flags that were set: which are on their way out, which have
     /// no effect.
