@@ -45,22 +45,31 @@ extension CheckOutcome {
     }
 
     /// Doubts a run in which a member of a system served reads at first, and fails its last final read.
-    mutating func requireReadableReplicas(in course: RunCourse) {
+    ///
+    /// It returns a remark for each such member that is excused.
+    mutating func requireReadableReplicas(in course: RunCourse, model: any DataModel) -> [String] {
         let history = course.history
         guard !history.hasEtcdAPI, let label = history.labels.firstIndex(of: "final") else {
-            return
+            return []
         }
+        var remarks: [String] = []
         let finalReads = history.operations.filter { Int($0.label) == label && $0.member >= 0 }
         for member in history.membersServingTogether(.read).sorted() {
             let last = finalReads.last { history.members[Int($0.member)] == member }
-            guard let last, last.outcome != .ok, !course.faults.haveDamaged(member, at: last.call)
-            else { continue }
+            guard let last, last.outcome != .ok else { continue }
             let error = history.labels[Int(last.error)].escapingControls
-            self.doubt(
-                .noFinalRead,
+            let failure =
                 "\(member) served reads at first, but its final read ends with \"\(error)\"."
-            )
+            if course.faults.haveDamaged(member, at: last.call) {
+                remarks.append("\(failure) That is allowed, because the lab had damaged its files.")
+            } else if model.countsLostWrites {
+                self.doubt(.noFinalRead, failure)
+            } else {
+                // These final reads are not repeated, so the member may still have been loading its data.
+                remarks.append(failure)
+            }
         }
+        return remarks
     }
 
     /// Doubts a run with too few successful operations, unless it shows a violation.

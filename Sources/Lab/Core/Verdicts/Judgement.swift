@@ -104,8 +104,7 @@ package final class Judgement: Sendable {
             outcome.doubt(.expectation, result.statement)
         }
         outcome.requireFinalReads(in: history)
-        // Only these final reads are repeated while a replica loads its data.
-        if model.countsLostWrites { outcome.requireReadableReplicas(in: course) }
+        let excusedReads = outcome.requireReadableReplicas(in: course, model: model)
         let effects = FaultEffects(course.faults)
         if let doubt = effects.doubt { outcome.doubt(.faultNotVerified, doubt) }
         self.course = course
@@ -125,7 +124,7 @@ package final class Judgement: Sendable {
         let doubts = outcome.undecided.map(\.sentence)
         self.reviews =
             crashes.remarks + pauses.remarks + effects.remarks.filter { !doubts.contains($0) }
-            + data.remarks + leaders.remarks
+            + data.remarks + leaders.remarks + excusedReads
     }
 
     /// A judgement made up of its parts; the word follows from them.

@@ -74,6 +74,29 @@ import Verdicts
         var kinds: [Violation.Kind] { self.judgement().outcome.violations.map(\.kind) }
     }
 
+    @Test(arguments: [("set", true), ("register", false)])
+    func `a failed final read that is excused is still named`(
+        workload: String,
+        isDamaged: Bool
+    ) throws {
+        var script = Script(workload)
+        script.put("a")
+        for member in ["db1", "db2", "db1"] {
+            script.member = member
+            script.read("a")
+        }
+        if isDamaged {
+            let fault = try Fault(parsing: "corrupt db1 any")
+            let damage = FaultRecord(id: 1, fault: fault, resolved: ["db1"], requestedStart: 45)
+            script.history.events.append(FaultStateEvent(damage, origin: 0).event(at: 45))
+        }
+        script.read(label: "final", outcome: .fail)
+        let verdict = script.judgement()
+        let start = "db1 served reads at first"
+        #expect(verdict.remarks.contains { $0.hasPrefix(start) })
+        #expect(!verdict.doubts.contains { $0.hasPrefix(start) })
+    }
+
     @Test func `a loss dates from the first read that missed any lost write`() {
         var script = Script("set")
         script.put("a")
