@@ -89,14 +89,14 @@ extension ResolvedCluster {
 
     /// The distinct stores that the members report, in their order.
     package var reportedStores: [MemberStore] {
-        self.members.map(self.reportedStore(of:)).reduce(into: []) {
-            if !$0.contains($1) { $0.append($1) }
-        }
+        Self.distinct(self.members.map(self.reportedStore(of:)))
     }
 
     /// The distinct stores of the members, in their order.
-    package var stores: [MemberStore] {
-        self.members.map(self.store(of:)).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    package var stores: [MemberStore] { Self.distinct(self.members.map(self.store(of:))) }
+
+    private static func distinct(_ stores: [MemberStore]) -> [MemberStore] {
+        stores.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     }
 
     /// The cluster as its file describes it, before any operation.

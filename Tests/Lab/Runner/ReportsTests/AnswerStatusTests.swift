@@ -232,14 +232,17 @@ import Verdicts
         #expect(answer.status == status && answer.text.hasSuffix("in its release."))
     }
 
-    @Test(arguments: [("3.5.16", Answer.Status.no), ("3.5.32", .yes)])
-    func `the release of a mixed cluster is that of its etcd`(
+    @Test(arguments: [
+        ("etcd", "3.5.16", Answer.Status.no), ("etcd", "3.5.32", .yes), ("tern", "3.5.30", .yes),
+    ])
+    func `only etcd needs a patch release before an upgrade`(
+        _ kind: String,
         _ release: String,
         _ status: Answer.Status
     ) throws {
         var run = try self.run(release: nil, upgradingTo: "3.6.14")
         let entries = [
-            RosterEvent.Entry(member: "n1", isLearner: false, kind: "etcd", version: release),
+            RosterEvent.Entry(member: "n1", isLearner: false, kind: kind, version: release),
             RosterEvent.Entry(member: "n2", isLearner: false, kind: "tern", version: "3.5.30"),
             RosterEvent.Entry(member: "n3", isLearner: false, kind: "tern", version: "3.5.30"),
         ]

@@ -53,6 +53,7 @@ import Testing
             exits 64 run quick --dry-run --store etcd@3.8.5; shows 'tern fetch 3.8.5'
             exits 0 run assess -c c.yaml --dry-run --upgrade-to 3.9
             exits 64 run assess --store etcd@3.9.0 --dry-run --upgrade-to 3.8.2; shows 'cannot go from etcd 3.9.0'
+            exits 0 run assess --store tern --flag compat-version=3.7 --dry-run --upgrade-to 3.8.2
             """#
         )
     }

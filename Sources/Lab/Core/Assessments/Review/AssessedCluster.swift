@@ -7,6 +7,8 @@ import Timelines
 struct AssessedCluster {
     /// Nil if it is unknown.
     let release: EtcdRelease?
+    /// Whether neither its file nor its members show that it runs etcd itself.
+    let isEmulated: Bool
     /// The names of its flags, as they were written.
     let flags: [String]
     /// Those that may not be on its command line, where an unknown flag prevents a start.
@@ -32,6 +34,8 @@ struct AssessedCluster {
         } else {
             self.release = course.initialRelease
         }
+        let initialEntries = course.entries(at: course.timeline.start(of: .load) ?? 0)
+        self.isEmulated = history[.release] == nil && !initialEntries.contains(where: \.runsEtcd)
         self.flags = history.words(of: .flagNames)
         self.indirectFlags = history.words(of: .indirectFlags)
         self.hasDoubtfulProbes = history[.doubtfulProbes] != nil
@@ -62,11 +66,19 @@ extension RunCourse {
     ///
     /// In a mixed cluster only etcd counts, because `ternd` does not share the bugs of its release.
     func release(at time: Int64) -> EtcdRelease? {
-        let entries = self.timeline.members.compactMap { member in
-            self.timeline.roles(of: member.name).last { $0.time.lowerBound <= time }?.entry
-        }
-        let ofEtcd = entries.filter { $0.kind == StoreKind.etcd.rawValue }
+        let entries = self.entries(at: time)
+        let ofEtcd = entries.filter(\.runsEtcd)
         let releases = (ofEtcd.isEmpty ? entries : ofEtcd).compactMap { EtcdRelease($0.version) }
         return releases.min { ($0.minor, $0.patch ?? 0) < ($1.minor, $1.patch ?? 0) }
     }
+
+    fileprivate func entries(at time: Int64) -> [RosterEvent.Entry] {
+        self.timeline.members.compactMap { member in
+            self.timeline.roles(of: member.name).last { $0.time.lowerBound <= time }?.entry
+        }
+    }
+}
+
+extension RosterEvent.Entry {
+    fileprivate var runsEtcd: Bool { StoreKind(rawValue: self.kind)?.has(.etcdRelease) == true }
 }

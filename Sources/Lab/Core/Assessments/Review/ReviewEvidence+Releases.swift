@@ -92,7 +92,8 @@ extension ReviewEvidence {
     }
 
     var requiredPatch: Advice? {
-        guard let release = self.cluster.release, let patch = release.patch,
+        guard !self.cluster.isEmulated, let release = self.cluster.release,
+            let patch = release.patch,
             let target = self.upgradeTarget, target.minor > release.minor,
             let minimum = ReleaseTable.patchBeforeUpgrade[release.minor], patch < minimum
         else { return nil }

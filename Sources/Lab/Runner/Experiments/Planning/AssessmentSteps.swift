@@ -180,10 +180,11 @@ struct AssessmentSteps {
 
     private mutating func addUpgrade(to target: MemberStore) throws {
         let origin = self.cluster.stores[0]
-        let old = StoreName.text(origin.recordedName, short: true)
+        let reported = self.cluster.reportedStores[0]
+        let old = StoreName.text(reported.recordedName)
         let new = StoreName.text(target.recordedName, short: true)
         let (from, to) = (
-            MinorVersion(origin.version)?.minor ?? 0, MinorVersion(target.version)?.minor ?? 0
+            MinorVersion(reported.version)?.minor ?? 0, MinorVersion(target.version)?.minor ?? 0
         )
         // ternd joins a cluster under the version that it finds, but at least 3.5.
         let isEmulated = target.kind.has(.emulatesOlderVersions)

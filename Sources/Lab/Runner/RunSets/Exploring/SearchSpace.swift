@@ -142,7 +142,13 @@ package struct SearchSpace: Sendable {
     private mutating func prepareStores(of resolved: ResolvedCluster) throws {
         try resolved.checkIsLaunchable()
         let targets = try self.upgradeTargets.map { try MemberStore.find(upgradeTarget: $0) }
-        self.storeName = ClusterText.stores(resolved.reportedStores + targets)
+        let reportedTargets = targets.filter { !resolved.stores.contains($0) }.map { target in
+            // After an upgrade, the cluster's version decides which release ternd emulates.
+            var target = target
+            if target.kind.has(.emulatesOlderVersions) { target.version = nil }
+            return target
+        }
+        self.storeName = ClusterText.stores(resolved.reportedStores + reportedTargets)
         if let path = Environment.get("TERN_ETCD"),
             resolved.stores.contains(where: { $0.kind.has(.etcdRelease) })
         {
