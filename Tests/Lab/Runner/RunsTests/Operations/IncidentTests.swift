@@ -130,8 +130,9 @@ import Testing
         try await Shell.use { shell in
             try await shell.succeed("up", "three", "--store", "etcd")
             try await shell.succeed("upgrade", "n1", "--store", "tern")
-            let refusal = try await shell.expect(64, "downgrade --store etcd")
-            #expect(refusal.contains("use upgrade"))
+            for command in ["downgrade", "downgrade --store etcd"] {
+                #expect(try await shell.expect(64, command).contains("use upgrade"))
+            }
             try await shell.succeed("upgrade", "n1", "--store", "etcd")
         }
     }

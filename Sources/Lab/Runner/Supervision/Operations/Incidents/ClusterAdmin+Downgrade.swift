@@ -19,10 +19,7 @@ extension ClusterAdmin {
         guard let current = versions.max(), current.minor >= 6,
             let target = MinorVersion("3.\(current.minor - 1)")
         else {
-            let advice =
-                await self.canSwitch(to: store)
-                ? "use upgrade with that binary instead, since it supports the cluster's version"
-                : Self.restoreAdvice
+            let advice = await self.adviceWithoutDowngrade(to: store)
             throw ControlError(
                 "cannot downgrade: etcd's procedure starts from version 3.6; \(advice)",
                 exitCode: 64
@@ -37,12 +34,14 @@ extension ClusterAdmin {
         return target
     }
 
-    /// Whether a store is an etcd of the cluster's version that not every member runs yet.
-    private func canSwitch(to store: MemberStore) async -> Bool {
-        guard store.kind == .etcd, await self.roster.cluster.stores != [store],
-            let current = try? await self.clusterVersion()
-        else { return false }
-        return MinorVersion(store.version) == current
+    /// Members that run `ternd` or a newer etcd can go back to the cluster's version without a loss.
+    private func adviceWithoutDowngrade(to store: MemberStore) async -> String {
+        let stores = await self.roster.cluster.stores
+        guard let current = try? await self.clusterVersion(),
+            stores.contains(where: { $0.kind == .tern || MinorVersion($0.version) != current })
+        else { return Self.restoreAdvice }
+        if let wanted = MinorVersion(store.version), wanted < current { return Self.restoreAdvice }
+        return "to return to etcd \(current), use upgrade with its binary"
     }
 
     /// Validates and enables a downgrade, and waits until every member is ready for the older release.
