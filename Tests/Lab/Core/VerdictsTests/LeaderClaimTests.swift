@@ -104,13 +104,36 @@ import Verdicts
             requestedStart: 2_000 * Self.millisecond,
             requestedEnd: end
         )
+        let roster = ["db1", "db2"].map {
+            RosterEvent.Entry(member: $0, isLearner: false, kind: "db", version: "")
+        }
         self.history.events += [
+            // After a heal, the lab starts the old process so that the system can remove it.
+            MemberStateEvent(.started, of: "db2").event(at: 2_500 * Self.millisecond),
+            RosterEvent(entries: roster).event(at: 4_900 * Self.millisecond),
             MemberStateEvent(.started, of: "db2").event(at: 5_000 * Self.millisecond),
             FaultStateEvent(replacement, origin: 0).event(at: end),
         ]
         self.claim("db1", 0...10_000)
         self.claim("db2", time)
         #expect(self.judgement().course.claims.overlaps.count == overlaps)
+    }
+
+    @Test mutating func `a replacement that failed before the removal excuses no claim`() throws {
+        let replacement = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "replace db2"),
+            resolved: ["db2"],
+            requestedStart: 2_000 * Self.millisecond,
+            outcome: .notHealed
+        )
+        self.history.events += [
+            MemberStateEvent(.started, of: "db2").event(at: 2_500 * Self.millisecond),
+            FaultStateEvent(replacement, origin: 0).event(at: 8_000 * Self.millisecond),
+        ]
+        self.claim("db1", 0...10_000)
+        self.claim("db2", 3_000...4_000)
+        #expect(self.judgement().course.claims.overlaps.count == 1)
     }
 
     @Test mutating func `the term of etcd's status alone proves no second leader`() {
