@@ -111,14 +111,15 @@ struct RunPhases: Sendable {
         try await supervision.client.send(.startBackups)
     }
 
-    /// Nil unless operations have changed the members, and all operations are known to have succeeded.
+    /// Nil unless operations have changed the members, all of those succeeded, and no other one aborted.
     private var memberListCheck: MembershipClient? {
         let operations = self.session.board.snapshot.faults.filter(\.isOperation)
         let changes = operations.filter {
             $0.fault.requirements.contains(.store(.membership)) || $0.fault.has(.startsEpoch)
         }
         let isCertain =
-            operations.allSatisfy { $0.outcome == .effective }
+            changes.allSatisfy { $0.outcome == .effective }
+            && operations.allSatisfy { $0.outcome != .notHealed }
             && self.session.recorder.inspect { $0.events(of: Undecided.self).isEmpty }
         guard !changes.isEmpty, isCertain, let supervision = self.supervision,
             supervision.roster.access.cluster.hasBuiltInStore
