@@ -207,8 +207,7 @@ import Verdicts
     @Test(arguments: [("n1", 1), ("n2", 0)])
     func `a failing disk excuses only a member that got an error`(spared: String, count: Int) throws
     {
-        var probe = ProbeResult(phase: .after, name: "disk \(spared)", passed: true)
-        probe.mark = .spared
+        let probe = ProbeResult.spared(spared, "had no failed sync")
         let verdict = try self.judge(.panic, 0...11, under: "failed-sync n1", probes: [probe])
         #expect(verdict.outcome.violations.count == count)
     }

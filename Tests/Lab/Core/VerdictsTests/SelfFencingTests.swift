@@ -216,11 +216,7 @@ import Verdicts
         let history = try self.history(under: "failed-sync db1,db2,db3", [])
         var faults = history.faults
         faults[0].outcome = isEffective ? .effective : .ineffective
-        faults[0].probes = row.spared.map { member in
-            var probe = ProbeResult(phase: .after, name: "disk \(member)", passed: true)
-            probe.mark = .spared
-            return probe
-        }
+        faults[0].probes = row.spared.map { .spared($0, "had no failed sync") }
         let explanation = SelfFencing(in: history, faults: faults)
             .explanation(forExitOf: "db3", signal: nil, startedAt: 0, at: 11 * Self.second)
         #expect((explanation == .cutOff) == row.isCutOff)

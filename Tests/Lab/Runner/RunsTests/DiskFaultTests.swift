@@ -41,6 +41,18 @@ import Verdicts
         #expect(!details.contains { $0.contains("cannot follow") })
     }
 
+    @Test func `a failing disk spares a member that makes no call`() async throws {
+        let shell = try Shell(
+            experiment: """
+                rate: 20
+                duration: 2s
+                schedule: [{at: 0s, fault: pause n3}, {at: 1s, fault: failed-sync n3, for: 300ms}]
+                """
+        )
+        try await shell.expect(0, "run try.yaml --store tern")
+        #expect(try shell.history().faults.map(\.spared) == [[], ["n3"]])
+    }
+
     @Test func `etcd without fsync loses acknowledged writes, and finding that needs no root`()
         async throws
     {
