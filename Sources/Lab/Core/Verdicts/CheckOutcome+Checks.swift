@@ -65,8 +65,9 @@ extension CheckOutcome {
             } else if model.countsLostWrites {
                 self.doubt(.noFinalRead, failure)
             } else {
-                // These final reads are not repeated, so the member may still have been loading its data.
-                remarks.append(failure)
+                remarks.append(
+                    "\(failure) It may still have been loading its data, and this workload does not repeat the read."
+                )
             }
         }
         return remarks
