@@ -8,6 +8,13 @@ from .run import ReportedStep, Run
 from .spans import Span
 
 
+def has_operation_after_load(run: Run) -> bool:
+    """Whether an operation outlasted the load, and still started members or ran the toy's commands."""
+    late_parts = [Span(run.load.end, step.span.end) for step in run.steps if step.is_operation]
+    return any(part.length > 0.5 and run.truth.events("command", "start", "caughtUp", during=part)
+               for part in late_parts)
+
+
 def limit_causes(run: Run) -> Iterator[str]:
     for name, limit in run.plan.limits.items():
         if run.expectations[name]["status"] != "inconclusive":
@@ -15,6 +22,8 @@ def limit_causes(run: Run) -> Iterator[str]:
         least, most = figures.limited_figure(run, name)
         if least <= limit <= most:
             yield "a figure near its limit"
+        if name == "failedRequests" and has_operation_after_load(run):
+            yield "an operation after the load"
         if name == "newLeaderWithin" and run.truth.events("roleFailure", during=run.observed):
             yield "an unknown role"
 

@@ -8,6 +8,8 @@ from .spans import Span
 from .truth import Request, Truth, read_lines
 
 LAB_TIMEOUT = 5
+OPERATION_KINDS = ("add", "remove", "replace", "upgrade", "downgrade", "move-leader", "operate", "corrupt", "old-disk",
+                   "empty-disk")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -23,6 +25,16 @@ class ReportedStep:
     span: Span
     members: set[str]
     report: Document
+
+    @property
+    def is_operation(self) -> bool:
+        return self.kind in OPERATION_KINDS or "--rolling" in self.report["fault"]
+
+    @property
+    def targets(self) -> set[str]:
+        """Its members, without those that are only at the far end of an isolated member's links."""
+        shared = set.intersection(self.members, *(set(target.split(">")) for target in self.report["resolved"]))
+        return shared or self.members
 
     @property
     def instances(self) -> set[str]:

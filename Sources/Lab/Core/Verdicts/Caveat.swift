@@ -76,18 +76,13 @@ extension Judgement {
     }
 
     private var shortenedSteps: Caveat? {
-        let all = FaultDelayEvent.shortenedFaults(
-            in: self.course.history,
-            faults: self.course.faults
-        )
-        guard let (fault, lostTime) = all.max(by: { $0.lostTime < $1.lostTime }) else { return nil }
+        let all = ShortenedStep.all(in: self.course)
+        guard let longest = all.max(by: { $0.lostTime < $1.lostTime }) else { return nil }
         let others =
-            all.count > 1 ? ", and \(Figures.quantity(all.count - 1, "other fault")) too" : ""
-        return Caveat(
-            kind: .shortenedSteps,
-            sentence:
-                "The end of the load shortened the late fault \(fault.title) by \(SpanText.rounded(lostTime))\(others)."
-        )
+            all.count > 1
+            ? " The load also ended too early for \(Figures.quantity(all.count - 1, "other step"))."
+            : ""
+        return Caveat(kind: .shortenedSteps, sentence: "\(longest.clause).\(others)")
     }
 
     /// A lock that stays blocked for ever never has two holders.

@@ -31,12 +31,12 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
         ]
         let limit = Double(self.partsPerMillion) / 1e6
         guard total.share > limit else {
-            let worstShare = min(1, total.share + self.shareOfLostFaultTime(in: course))
+            let worstShare = min(1, total.share + self.shareOfLostTime(in: course))
             guard worstShare > limit, total.requests > 0 else {
                 return .met(evidence, observed: .share(total))
             }
             return .undecided(
-                "More requests might have failed, had the end of the load not shortened a fault; raise the duration.",
+                "More requests might have failed, had the load lasted until the end of every step; raise the duration.",
                 observed: .share(total),
                 evidence: evidence
             )
@@ -59,9 +59,9 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
         return violation.doubted(course.harnessDoubt())
     }
 
-    /// The time that late faults lost at the end of the load, as a share of the load.
-    private func shareOfLostFaultTime(in course: RunCourse) -> Double {
-        let shortened = FaultDelayEvent.shortenedFaults(in: course.history, faults: course.faults)
+    /// The time of steps after the end of the load, as a share of the load.
+    private func shareOfLostTime(in course: RunCourse) -> Double {
+        let shortened = ShortenedStep.all(in: course)
         guard !shortened.isEmpty, let end = course.history.events(of: LoadEndEvent.self).last?.time
         else { return 0 }
         let load = end - (course.timeline.start(of: .load) ?? 0)
