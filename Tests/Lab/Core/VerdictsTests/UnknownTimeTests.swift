@@ -250,6 +250,31 @@ import Verdicts
         }
     }
 
+    @Test(arguments: [(Int64(20_400), RunStatus.holds), (22_000, .inconclusive)])
+    func `an operation that outlasts the load leaves a limit on failures undecided`(
+        end: Int64,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { _, _ in .write() }
+        try run.fault("replace n3", ["n3"], 19_900..<end)
+        run.event("loadEnd", [], at: 20_000)
+        var expectations = Expectations()
+        expectations.linearizable = false
+        expectations.failedRequests = FailureLimit("3%")
+        let judgement = Judgement(of: run.history, held: expectations)
+        #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
+        #expect(judgement.caveats.map(\.kind).contains(.shortenedSteps) == (status != .holds))
+    }
+
+    @Test func `the pause in which old-disk copies files is the lab's time`() throws {
+        var run = self.system(failing: 2_000..<6_000)
+        try run.fault("old-disk n1", ["n1"], 1_900..<12_000)
+        run.event("member", [("member", "n1"), ("state", "paused")], at: 2_000)
+        run.event("member", [("member", "n1"), ("state", "running")], at: 6_000)
+        let limit = TimeLimit(subject: .writeOutage, limit: 1_000 * Self.millisecond)
+        #expect(limit.check(run.course).status == .inconclusive)
+    }
+
     @Test func `stalls without a break are an overload`() {
         var run = self.system(failing: 2_000..<8_000)
         for end in stride(from: Int64(2_300), through: 7_000, by: 300) {
