@@ -85,15 +85,11 @@ extension Judgement {
         let withoutSteps = self.course.availability?.summary ?? "No fault was injected."
         let faults = effects.summary ?? (completed.isEmpty ? withoutSteps : "")
         let exits = self.course.exits.sentences.joined(separator: " ")
-        let stores = self.course.timeline.stores(during: 0..<self.course.duration)
-        let versions =
-            stores.isEmpty
-            ? ""
-            : "The store went from \(stores.prefix(4).joined(separator: " to "))\(stores.count > 4 ? ", and on" : "")."
+        let versions = self.course.timeline.storeChanges(until: self.course.duration)
         let first = [met, self.course.program.interruption].compactMap(\.self).joined(
             separator: " "
         )
-        let others = [faults, completed, versions, exits, self.restores.summary]
+        let others = [faults, completed] + versions + [exits, self.restores.summary]
         return [first] + others.filter { !$0.isEmpty }
             + self.caveatSentences
     }

@@ -17,7 +17,7 @@ import Testing
         #expect(
             self.report.sentence == "Holds: 2 of 2 expectations met in 200 operations. "
                 + "The fault took effect and was healed. All 6 cluster operations completed. "
-                + "The store went from etcd 3.5.16 to ternd (as etcd 3.6.14). "
+                + "The store of n2 went from etcd 3.5.16 to ternd (as etcd 3.6.14). "
                 + "The restore rolled back 20 acknowledged writes spanning 1.90 s, which is not a violation. "
                 + "Service resumed 3.00 s after the request. "
                 + "1 watcher silently missed the rollback."
