@@ -242,7 +242,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             all.append(
                 Self(
                     .outagesWithoutFault,
-                    "Clients saw \(Figures.quantity(unexplained.count, "write outage")) without a fault."
+                    "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began without a fault."
                         + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest)).\(doubt)"
                 )
             )

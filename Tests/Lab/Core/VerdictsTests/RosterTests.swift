@@ -200,14 +200,25 @@ extension Range<Int64> {
 @Suite struct OutageCauseTests {
     private var run = Run()
 
-    @Test mutating func `a fault does not explain a leader's earlier exit`() {
+    @Test(
+        arguments: [
+            ("pause n3", 5_020, nil), ("pause n3", 4_900, 0), ("pause n3", 2_000, nil),
+            ("slow-cpu n1 50%", 4_900, nil), ("full-disk n1", 4_000, 0),
+            ("full-disk n1", 5_020, nil),
+        ] as [(String, Int64, Int?)]
+    )
+    mutating func `a fault explains the leader's exit only if it may have caused it`(
+        words: String,
+        start: Int64,
+        fault: Int?
+    ) {
         self.run.process("n1", ["exited": 4_990])
-        self.run.fault("pause n3", ["n3"], 5_020..<5_500)
+        self.run.fault(words, [words.contains("n1") ? "n1" : "n3"], start..<6_000)
         self.run.leads("n2", 6, at: 7_000)
         self.run.write(except: 5_000..<7_000)
         let course = self.run.course
-        #expect(course.elections.map(\.fault) == [nil])
-        #expect(course.writes.outages.map(\.fault) == [nil])
+        #expect(course.elections.map(\.fault) == [fault])
+        #expect(course.writes.outages.map(\.fault) == [fault])
     }
 
     @Test mutating func `an election does not explain an outage after the next write`() {
@@ -216,6 +227,28 @@ extension Range<Int64> {
         self.run.fault("full-disk n2", ["n2"], 3_050..<6_000)
         self.run.write(except: 1_000..<3_000, 3_100..<6_000)
         #expect(self.run.course.writes.outages.map(\.fault) == [0, 1])
+    }
+}
+
+@Suite struct StoreChangeTests {
+    private var run = Run()
+
+    @Test(arguments: [
+        ([["n1", "n2", "n3"]], "The store went from etcd 3.4.23 to etcd 3.5.16."),
+        ([["n1"]], "The store of n1 went from etcd 3.4.23 to etcd 3.5.16."),
+        (
+            [["n1", "n2", "n3"], ["n3"]],
+            "The store of n1, n2 went from etcd 3.4.23 to etcd 3.5.16 to etcd 3.4.23. "
+                + "The store of n3 went from etcd 3.4.23 to etcd 3.5.16."
+        ),
+    ])
+    mutating func `a change of only some members names them`(stages: [[String]], text: String) {
+        for (index, upgraded) in stages.enumerated() {
+            self.run.roster(["n1", "n2", "n3"], upgraded: upgraded, at: 1_000 * Int64(index + 1))
+        }
+        self.run.write()
+        let course = self.run.course
+        #expect(course.timeline.storeChanges(until: course.duration).joined(separator: " ") == text)
     }
 }
 

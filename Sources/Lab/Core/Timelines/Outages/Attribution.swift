@@ -137,9 +137,11 @@ struct Attribution {
         _ onset: ClosedRange<Int64>,
         leader: String
     ) -> (position: Int, ground: Ground)? {
-        // A leader that exited by itself was not lost to a later fault.
-        let latestRequest = self.exitTime(of: leader, at: onset) ?? .max
-        let ranked = candidates.filter { $0.time.lowerBound <= latestRequest }.map { fault in
+        var candidates = candidates
+        if let exit = self.exit(of: leader, at: onset) {
+            candidates = candidates.filter { self.canExplain(exit, $0, onset) }
+        }
+        let ranked = candidates.map { fault in
             let ground = self.ground(of: fault, onset, leader: leader)
             let changes = [fault.time.lowerBound, fault.record.start, fault.time.upperBound]
             let distance = changes.filter { $0 <= onset.upperBound }.map {
@@ -151,11 +153,32 @@ struct Attribution {
         return ranked.max { $0.rank < $1.rank }.map { ($0.position, $0.rank.0) }
     }
 
-    /// The time of a member's unplanned exit at an onset; the first request to fail may come a little later.
-    private func exitTime(of member: String, at onset: ClosedRange<Int64>) -> Int64? {
+    /// A member's unplanned exit at an onset; the first request to fail may come a little later.
+    private func exit(of member: String, at onset: ClosedRange<Int64>) -> UnplannedExit? {
         let first = self.exits.countInFront { $0.time < onset.lowerBound - History.canaryInterval }
         return self.exits[first...].prefix { $0.time <= onset.upperBound }
-            .first { $0.process == member }?.time
+            .first { $0.process == member }
+    }
+
+    /// Only an earlier fault explains an exit.
+    ///
+    /// Unless the member may have been cut off, the fault must be severe, and one on peers must have just begun or ended.
+    private func canExplain(
+        _ exit: UnplannedExit,
+        _ fault: Candidate,
+        _ onset: ClosedRange<Int64>
+    ) -> Bool {
+        guard fault.time.lowerBound <= exit.time else { return false }
+        guard exit.selfFencing == nil else { return true }
+        guard !fault.isMild else { return false }
+        let learners = self.timeline.members.map(\.name).filter {
+            self.timeline.roles(of: $0).contains(where: \.entry.isLearner)
+        }
+        let record = fault.record
+        let hitsOnlyPeers =
+            !record.isOperation && !record.hit.contains(exit.process)
+            && record.touchesOnly(self.timeline.voters(at: exit.time) + learners)
+        return !hitsOnlyPeers || self.ground(of: fault, onset, leader: exit.process) > .isNear
     }
 
     private func ground(of fault: Candidate, _ onset: ClosedRange<Int64>, leader: String) -> Ground
