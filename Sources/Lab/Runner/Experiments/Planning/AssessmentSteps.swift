@@ -191,7 +191,7 @@ struct AssessmentSteps {
         guard target != origin, isEmulated || (from...from + 1).contains(to) else {
             let rule =
                 target == origin
-                ? "choose another release" : "etcd upgrades by at most one minor version"
+                ? "choose another release" : "an upgrade keeps the minor version or adds one"
             throw UnfitExperiment(
                 description: (["--upgrade-to: the copy cannot go from \(old) to \(new); \(rule)."]
                     + self.cluster.differences.map(\.sentence))

@@ -19,7 +19,7 @@ extension ClusterAdmin {
         guard let current = versions.max(), current.minor >= 6,
             let target = MinorVersion("3.\(current.minor - 1)")
         else {
-            let advice = await self.adviceWithoutDowngrade(to: store)
+            let advice = await self.adviceWithoutDowngrade()
             throw ControlError(
                 "cannot downgrade: etcd's procedure starts from version 3.6; \(advice)",
                 exitCode: 64
@@ -35,13 +35,13 @@ extension ClusterAdmin {
     }
 
     /// Members that run `ternd` or a newer etcd can go back to the cluster's version without a loss.
-    private func adviceWithoutDowngrade(to store: MemberStore) async -> String {
+    private func adviceWithoutDowngrade() async -> String {
         let stores = await self.roster.cluster.stores
         guard let current = try? await self.clusterVersion(),
             stores.contains(where: { $0.kind == .tern || MinorVersion($0.version) != current })
         else { return Self.restoreAdvice }
-        if let wanted = MinorVersion(store.version), wanted < current { return Self.restoreAdvice }
-        return "to return to etcd \(current), use upgrade with its binary"
+        return
+            "to return to etcd \(current), use upgrade with its binary; to go further back, \(Self.restoreAdvice)"
     }
 
     /// Validates and enables a downgrade, and waits until every member is ready for the older release.
