@@ -204,7 +204,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             all.append(
                 Self(
                     .electionsWithoutFault,
-                    "The cluster held \(Figures.quantity(count, "election")) without a fault."
+                    "The cluster held \(Figures.quantity(count, "election")) that no fault explains."
                 )
             )
         }
@@ -242,7 +242,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             all.append(
                 Self(
                     .outagesWithoutFault,
-                    "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began without a fault."
+                    "Clients saw \(Figures.quantity(unexplained.count, "write outage")) whose start no fault explains."
                         + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest)).\(doubt)"
                 )
             )

@@ -70,7 +70,7 @@ extension Judgement {
         return Caveat(
             kind: .delayedStart,
             sentence:
-                "The lab kept members down for up to \(SpanText.rounded(length)) to read their files,"
+                "The lab kept members down for up to \(SpanText.rounded(length)) to read or copy their files,"
                 + " which can change the times and the failed requests."
         )
     }

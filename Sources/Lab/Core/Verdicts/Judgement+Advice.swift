@@ -223,7 +223,7 @@ extension Judgement {
             return []
         }
         return [
-            "Possible cause: the members waited while the lab read their files. Use less data or fewer files."
+            "Possible cause: the members waited while the lab read or copied their files. Use less data or fewer files."
         ]
     }
 

@@ -182,7 +182,7 @@ import Verdicts
         let answer = try self.answer(.maintenance, run, hang: 7_000..<8_500)
         #expect(!answer.text.contains("Writes stop for longer"), "\(answer.text)")
         let opening = run.report(hang: 7_000..<8_500).reviewLines
-        #expect(opening.contains { $0.contains("1.00 s to read their files") })
+        #expect(opening.contains { $0.contains("1.00 s to read or copy their files") })
     }
 
     @Test func `the time of a restore names the part in which the lab read the files`() throws {

@@ -53,7 +53,7 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
         )
         guard total.share(excusing: course.requestsInStartDelays) > limit else {
             return violation.doubted(
-                "The lab may have kept a member down longer, to read its files."
+                "The lab may have kept a member down longer, to read or copy its files."
             )
         }
         return violation.doubted(course.harnessDoubt())

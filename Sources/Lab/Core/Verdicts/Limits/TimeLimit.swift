@@ -102,7 +102,7 @@ package struct TimeLimit: Checker {
         let startDelay = event.counted.flatMap(course.startDelays.parts).length
         if isClearWithoutDelays, startDelay > wait.harnessDelay / 2 {
             return violation.doubted(
-                "The lab may have kept a member down for \(SpanText.rounded(startDelay)) longer, to read its files."
+                "The lab may have kept a member down for \(SpanText.rounded(startDelay)) longer, to read or copy its files."
             )
         }
         guard isClearWithoutDelays, let delay = course.lateness.share(of: event.counted) else {

@@ -40,7 +40,7 @@ extension RunReport {
         }
         return Section(
             "elections",
-            self.faults.isEmpty ? "Elections" : "Elections without a fault",
+            self.faults.isEmpty ? "Elections" : "Unexplained elections",
             lead:
                 "No fault of the lab explains these elections. Each is timed from the end of the old leader's service.",
             .table(
@@ -69,10 +69,10 @@ extension RunReport {
         }
         return Section(
             "other-outages",
-            "Outages without a fault",
+            "Unexplained outages",
             lead:
                 "No fault of the lab and no election explains these outages. The longest is first.",
-            .table(Table(["Outage without a fault", "Length"], texts: rows))
+            .table(Table(["Unexplained outage", "Length"], texts: rows))
         )
     }
 
