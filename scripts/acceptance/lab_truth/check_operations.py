@@ -19,7 +19,8 @@ def check_start(run: Run) -> Iterator[Disagreement]:
     wait = Span(due, due + START_TIME)
     if wait.covered_by(figures.possible_vacancies(run)) or run.truth.events("roleFailure", during=wait):
         return
-    if not any(step.kind == planned.kind and step.span.start < wait.end + run.lateness(wait) for step in run.steps):
+    delays = [Span(due, step.span.start) for step in run.steps if step.kind == planned.kind]
+    if not any(delay.length - run.lateness(delay) < START_TIME for delay in delays):
         yield Disagreement("operation-held-back", f"{planned.fault} was due at {run.moment(due)}, with a leader")
 
 
