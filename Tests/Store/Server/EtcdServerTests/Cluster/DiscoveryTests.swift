@@ -208,6 +208,8 @@ import Testing
         stage.end("0", by: SIGKILL)
         let empty = member(ternd, "0", 3, "blue") + ["--data-dir=empty"]
         #expect(try await Self.refusal(stage, empty).contains("has already been bootstrapped"))
+        // The killed member may have led. A read waits for its successor, and a removal does not.
+        _ = try await stage.etcdctl("127.0.0.1:12", "get", "k")
         let rows = try await stage.etcdctl("127.0.0.1:12", "member", "list").split(separator: "\n")
         let id = try #require(rows.first { $0.contains("b.test") }).prefix { $0 != "," }
         _ = try await stage.etcdctl("127.0.0.1:12", "member", "remove", String(id))
