@@ -70,9 +70,13 @@ import Verdicts
         #expect(self.judgement().course.claims.overlaps.count == count)
     }
 
-    @Test(arguments: [("power-loss db3", true), ("empty-disk db3", false), ("replace db3", false)])
+    @Test(arguments: [
+        ("power-loss db3", false, true), ("empty-disk db3", false, false),
+        ("empty-disk db3", true, true), ("replace db3", false, false),
+    ])
     mutating func `two leaders of a term are a violation, unless the lab erased a vote`(
         step: String,
+        isSpared: Bool,
         isViolated: Bool
     ) throws {
         self.claim("db1", term: 7, 0...1_000)
@@ -84,7 +88,8 @@ import Verdicts
             requestedStart: time,
             requestedEnd: time,
             effectiveStart: time,
-            effectiveEnd: time
+            effectiveEnd: time,
+            probes: isSpared ? [.spared("db3", "was left unchanged")] : []
         )
         self.history.events.append(FaultStateEvent(fault, origin: 0).event(at: time))
         self.claim("db2", term: 7, 9_000...10_000)

@@ -144,12 +144,12 @@ import Verdicts
         #expect((verdict.status == .violated) == isViolation)
     }
 
-    @Test(arguments: [Exit.panic, .refusal])
-    func `an old disk that was never put in place excuses no exit`(_ exit: Exit) throws {
+    @Test(arguments: ["corrupt n1 any", "empty-disk n1", "old-disk n1"], [Exit.panic, .refusal])
+    func `a step that left the disk unchanged excuses no exit`(step: String, exit: Exit) throws {
         let verdict = try self.judge(
             exit,
             12...13,
-            under: "old-disk n1",
+            under: step,
             beside: [MemberStateEvent(.started, of: "n1").event(at: 12 * Self.second)],
             probes: [.spared("n1", "was left unchanged")]
         )

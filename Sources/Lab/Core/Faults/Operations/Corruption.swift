@@ -103,7 +103,9 @@ extension FaultRecord {
     fileprivate func hasEnded(before time: Int64) -> Bool { self.end.map { $0 < time } ?? false }
 
     fileprivate func hasChangedDisk(of member: String, by time: Int64) -> Bool {
-        guard self.resolved.contains(member), self.requestedStart <= time else { return false }
+        guard self.resolved.contains(member), self.requestedStart <= time,
+            !self.spared.contains(member)
+        else { return false }
         return switch self.fault.kind {
         case .corrupt: true
         // At first, the member goes on with its own files.

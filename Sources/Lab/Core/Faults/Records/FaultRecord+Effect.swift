@@ -24,6 +24,17 @@ extension FaultRecord {
         }
     }
 
+    /// Whether it was to affect disks, and is known to have affected none.
+    package var hasSparedAll: Bool { !self.resolved.isEmpty && self.spared == self.resolved }
+
+    /// Whether no part of it took effect; an operation that failed may have had an effect.
+    package var wasIdle: Bool {
+        let probes = self.probes.filter { $0.phase == .during }
+        let hasOnlyFailures = !probes.isEmpty && probes.allSatisfy { !$0.passed }
+        let wasIneffective = self.fault.operation == nil && hasOnlyFailures && self.earlyEnd == nil
+        return wasIneffective || self.wasSkipped || self.didNothing
+    }
+
     /// Whether one of these, other than an operation, was active at its start.
     package func beganUnderFault(among records: [FaultRecord]) -> Bool {
         records.contains {

@@ -23,7 +23,7 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case notPreemptible
         /// The step had nothing to do on this member, for example because it led already.
         case skipped
-        /// A full or failing disk failed no call of this member, or `old-disk` left its files alone.
+        /// A full or failing disk failed no call of this member, or a step that was to damage its files did not.
         case spared
     }
 

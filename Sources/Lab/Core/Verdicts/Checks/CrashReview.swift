@@ -260,9 +260,9 @@ struct CrashReview {
         at time: Int64,
         _ history: History
     ) -> Bool {
-        guard fault.resolved.contains(crash.member), fault.requestedStart <= time else {
-            return false
-        }
+        guard fault.resolved.contains(crash.member), !fault.spared.contains(crash.member),
+            fault.requestedStart <= time
+        else { return false }
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
             if fault.fault.has(.forgetsEntries) {
@@ -283,10 +283,8 @@ struct CrashReview {
         }
         // The lab failed to revert the unsynced changes, and may have corrupted the files.
         if fault.fault.has(.cutsPower) { return fault.isStuck }
-        let isSpared = fault.spared.contains(crash.member)
         // A process that was started after the heal has seen no error.
-        let sawError =
-            fault.fault.has(.failsDisk) && !isSpared && start < fault.requestedEnd ?? .max
+        let sawError = fault.fault.has(.failsDisk) && start < fault.requestedEnd ?? .max
         let isBug = crash.signal == 11 || crash.isRuntimeError && !history.hasEtcdAPI
         return sawError && time <= end + Self.exitGrace && !isBug
     }

@@ -59,7 +59,7 @@ struct LeaderReview {
         let faults = self.course.faults
         return faults.contains { fault in
             guard fault.fault.has(.discardsData), fault.fault.has(.rejoins) || fault.isRestore,
-                fault.requestedStart <= second.since
+                fault.requestedStart <= second.since, !fault.hasSparedAll
             else {
                 return false
             }

@@ -16,6 +16,8 @@ package struct ActiveFault: Sendable {
     var struck: Set<String> = []
     /// The members that were brought back although it goes on.
     var released: Set<String> = []
+    /// Whether it has begun to damage, empty or revert its member's disk.
+    var hasChangedDisk = false
     /// Whether it is known whether it took effect; until then it is not undone.
     var isProbed = false
     /// Whether it has been undone, though perhaps not yet verified.

@@ -203,6 +203,7 @@ package actor FaultInjector {
         guard let fault = self.fault(id) else { return }
         fault.expiry?.cancel()
         self.update(id) { $0.isUndone = true }
+        self.noteSparedDisk(by: id)
         // An operation cannot be undone, and may have left a member down.
         guard !fault.isOperation || fault.struck.isEmpty else {
             return await self.conclude(id, failure: "\(cause)")
@@ -323,12 +324,23 @@ package actor FaultInjector {
     /// Records that `old-disk` begins to replace its member's files.
     package func noteRevert(by id: Int) {
         self.update(id) { $0.record.revertedAt = MonotonicClock.now() }
+        self.noteDiskChange(by: id)
     }
 
-    /// Records that a failed `old-disk` has spared its member, unless it had begun to replace the files.
-    package func noteFailedRevert(of member: String, by id: Int) {
-        guard self.fault(id)?.record.revertedAt == nil else { return }
-        self.note(id, [.spared(member, "was left unchanged")])
+    /// Records that an operation begins to damage, empty or revert its member's disk.
+    package func noteDiskChange(by id: Int) {
+        self.update(id) { $0.hasChangedDisk = true }
+    }
+
+    /// Marks the member of such an operation as spared if its disk is intact.
+    package func noteSparedDisk(by id: Int) {
+        guard let fault = self.fault(id), fault.record.fault.kind.damagesDisk,
+            !fault.hasChangedDisk, fault.record.spared.isEmpty
+        else { return }
+        // With older damage, the member may still refuse to start, and then be replaced.
+        let before = fault.record.requestedStart - 1
+        let intact = fault.action.members.filter { !self.records.haveDamaged($0, at: before) }
+        self.note(id, intact.map { .spared($0, "was left unchanged") })
     }
 
     func note(_ id: Int, _ probes: [ProbeResult]) {

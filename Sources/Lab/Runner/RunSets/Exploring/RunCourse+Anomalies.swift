@@ -12,8 +12,8 @@ extension RunCourse {
         let hasChecksums = self.history.stores().allSatisfy {
             $0.kind?.has(.checksums) == true
         }
-        return hasChecksums
-            ? nil : self.faults.first { $0.fault.has(.damagesFiles) }?.requestedStart
+        let damage = self.faults.first { $0.fault.has(.damagesFiles) && !$0.hasSparedAll }
+        return hasChecksums ? nil : damage?.requestedStart
     }
 
     /// The anomalies that the audit recorded, and those that the history shows.
@@ -28,6 +28,7 @@ extension RunCourse {
                 && !self.faults.haveDamaged(crash.member, at: time)
                 && !self.faults.contains {
                     $0.requestedStart <= time && $0.resolved.contains(crash.member)
+                        && !$0.hasSparedAll
                         && ($0.fault.has(.damagesFiles)
                             || $0.fault.has(.forgetsEntries) && time <= $0.end ?? time)
                 }

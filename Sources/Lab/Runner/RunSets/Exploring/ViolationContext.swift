@@ -154,7 +154,7 @@ struct ViolationContext {
     }
     /// Whether an operation has replaced data, which is another possible cause of wrong data.
     var hasReplacedData: Bool {
-        self.faults.map(\.fault).contains {
+        self.faults.filter { !$0.hasSparedAll }.map(\.fault).contains {
             $0.has(.swapsFiles) || $0.has(.startsEpoch) || $0.has(.damagesFiles)
         }
     }

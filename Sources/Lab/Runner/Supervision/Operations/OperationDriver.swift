@@ -42,7 +42,7 @@ actor OperationDriver: FaultDriver {
         case .corrupt(_, let corruption):
             let pending = try await self.begin(fault, on: members)
             let damage = await admin.damage(corruption, of: members[0], seed: fault.seed)
-            self.results = try await [damage] + admin.complete(pending)
+            self.results = try await [damage] + self.completeDamage(pending)
         case .rotateCertificates:
             for member in members {
                 self.results.append(try await admin.rotateCertificate(of: member))
@@ -52,7 +52,7 @@ actor OperationDriver: FaultDriver {
             let pending = try await self.begin(fault, on: members)
             var loss = await ServiceAdmin(admin: admin).emptyDisk(of: members[0])
             if fault.origin == .repair, loss.passed { loss.discardedAt = MonotonicClock.now() }
-            self.results = try await [loss] + admin.complete(pending)
+            self.results = try await [loss] + self.completeDamage(pending)
         case .named(let name, _):
             for member in members {
                 self.results.append(await ServiceAdmin(admin: admin).operate(name, on: member))
@@ -88,21 +88,19 @@ actor OperationDriver: FaultDriver {
         let admin = self.admin
         let copies = await admin.roster.cluster.storage(of: member).map(ResolvedCluster.staged)
         defer { for path in copies { try? Files.remove(path) } }
-        var results: [ProbeResult]
-        let pending: PendingOperation
-        do {
-            results = [try await admin.procedures.copyDisk(of: member)]
-            pending = try await self.begin(fault, on: [member])
-        } catch {
-            await admin.injector.noteFailedRevert(of: member.name, by: fault.id)
-            throw error
-        }
+        var results = [try await admin.procedures.copyDisk(of: member)]
+        let pending = try await self.begin(fault, on: [member])
         do { try await admin.procedures.revertDisk(of: member) } catch {
-            await admin.injector.noteFailedRevert(of: member.name, by: fault.id)
             // The member must still be started.
             results.append(.result(member.name, "was not reverted: \(error)", passed: false))
         }
-        return try await results + admin.complete(pending)
+        return try await results + self.completeDamage(pending)
+    }
+
+    /// Starts a member after an attempt to damage its disk.
+    private func completeDamage(_ pending: PendingOperation) async throws -> [ProbeResult] {
+        await self.admin.injector.noteSparedDisk(by: self.admin.faultID)
+        return try await self.admin.complete(pending)
     }
 
     /// The members that a forced restore leaves out.

@@ -1,5 +1,7 @@
 import ClusterModel
+import Faults
 import Glibc
+import LabEvents
 import Platform
 import TestSupport
 import Testing
@@ -182,6 +184,46 @@ import Testing
             .replacing("ready:", with: "restart: always\n      ready:")
         try Self.write(cluster, in: shell)
         #expect(try await shell.expect(1, "run try.yaml").contains("db2 crashed"))
+        #expect(try shell.history().faults.map(\.spared) == [[]])
+    }
+
+    @Test(arguments: ["empty-disk db2", "corrupt db2 any"])
+    func `a step that finds no files does not excuse a crash`(_ step: String) async throws {
+        let experiment = """
+            workload: none
+            program: {command: [sleep, "1000"]}
+            duration: 3s
+            schedule: [{at: 1s, fault: \(step)}]
+            """
+        let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
+        let cluster = Self.cluster.replacing("ready:", with: "restart: always\n      ready:")
+        try Self.write(cluster, in: shell)
+        let crashesAtSecondStart = """
+            echo "$TERN_MEMBER" >>starts
+            echo serving
+            [ "$(grep -cx "$TERN_MEMBER" starts)" != 2 ] || exit 1
+            exec sleep 1000
+
+            """
+        try shell.write(crashesAtSecondStart, to: "server")
+        #expect(try await shell.expect(1, "run try.yaml").contains("db2 crashed"))
+        #expect(try shell.history().faults.map(\.spared) == [["db2"]])
+    }
+
+    @Test(arguments: ["empty-disk db2", "old-disk db2"])
+    func `a step that changes files does not mark its member as spared`(_ step: String) async throws
+    {
+        let experiment = """
+            workload: none
+            program: {command: [sleep, "1000"]}
+            duration: 2s
+            schedule: [{at: 1s, fault: \(step)}]
+            """
+        let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
+        try Self.write(Self.cluster, in: shell)
+        _ = try await shell.tern("run", "try.yaml")
+        let fault = try #require(try shell.history().faults.first)
+        #expect(fault.tookEffect && fault.spared.isEmpty)
     }
 
     @Test func `a run holds through a rolling restart and a damaged spare`() async throws {

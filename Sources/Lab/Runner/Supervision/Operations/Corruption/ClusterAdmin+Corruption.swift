@@ -48,6 +48,7 @@ extension ClusterAdmin {
     ) async throws -> FileDamage? {
         let storage = MemberStorage(of: member, in: await self.roster.cluster)
         guard let damage = try storage.damage(to: corruption.file, seed: seed) else { return nil }
+        try damage.checkAccess()
         try storage.markDamaged()
         return damage
     }
@@ -67,6 +68,7 @@ extension ClusterAdmin {
             else {
                 return .result(member.name, "has no data to damage in that file", passed: false)
             }
+            await self.injector.noteDiskChange(by: self.faultID)
             try damage.apply()
             return .result(member.name, damage.detail, passed: try damage.isPresent())
         } catch {

@@ -42,9 +42,17 @@ package struct FileDamage: Hashable, Sendable {
         preconditionFailure("byte \(index) is beyond \(ranges)")
     }
 
-    package func apply() throws {
+    /// Throws if the lab cannot write the file.
+    func checkAccess() throws { close(try self.openFile()) }
+
+    private func openFile() throws -> Int32 {
         let descriptor = open(self.path, O_WRONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw PlatformError("opening", self.path) }
+        return descriptor
+    }
+
+    package func apply() throws {
+        let descriptor = try self.openFile()
         defer { close(descriptor) }
         let isDone =
             switch self.change {

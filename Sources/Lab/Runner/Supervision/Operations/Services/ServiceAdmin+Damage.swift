@@ -26,6 +26,7 @@ extension ServiceAdmin {
     ) async throws -> FileDamage? {
         let files = self.files(of: member)
         guard let damage = try files.damage(corruption, seed: seed) else { return nil }
+        try damage.checkAccess()
         try await files.copyAside()
         return damage
     }
@@ -41,14 +42,24 @@ extension ServiceAdmin {
             guard count > 0 else {
                 return .result(member.name, "has no files in its data directory", passed: false)
             }
-            try self.files(of: member).moveAside()
+            try await self.moveFilesAside(of: member)
             return .result(
                 member.name,
                 count == 1 ? "lost its only file" : "lost all \(count) files"
             )
         } catch {
-            return .result(member.name, "has kept its files: \(error)", passed: false)
+            let hasMoved = self.files(of: member).hasIntactCopy
+            let state = hasMoved ? "may have lost its files" : "has kept its files"
+            return .result(member.name, "\(state): \(error)", passed: false)
         }
+    }
+
+    private func moveFilesAside(of member: ResolvedMember) async throws {
+        let files = self.files(of: member)
+        let result = Result { try files.moveAside() }
+        // An error can also follow the move.
+        if files.hasIntactCopy { await self.admin.injector.noteDiskChange(by: self.admin.faultID) }
+        try result.get()
     }
 
     func copyDisk(of member: ResolvedMember) async throws -> ProbeResult {
@@ -67,8 +78,8 @@ extension ServiceAdmin {
         guard try files.differs(from: copy) else {
             throw ControlError("none of its files has changed since the copy")
         }
+        try await self.moveFilesAside(of: member)
         await self.admin.injector.noteRevert(by: self.admin.faultID)
-        try files.moveAside()
         try LocalFiles().move(copy.root, to: files.root)
     }
 
