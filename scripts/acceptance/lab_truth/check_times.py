@@ -37,6 +37,24 @@ def check_outages(run: Run) -> Iterator[Disagreement]:
                                    outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE, watched)
 
 
+def check_outages_of_steps(run: Run) -> Iterator[Disagreement]:
+    """Whatever began an outage, the row of a step shows at least the part that overlaps the step."""
+    outages = figures.measurable_outages(run, of_writes=True)
+    for step in run.steps:
+        has_failed = step.is_operation and step.report["outcome"] != "effective"
+        if not step.report["tookEffect"] or has_failed or step.instances:
+            continue
+        shown = [step.report["writeOutage"], step.report.get("overlappingWriteOutage")]
+        longest = max((entry["gap"]["length"] / 1e9 for entry in shown if entry), default=0)
+        start = step.span.start if step.is_operation else run.span(step.report["effective"]).start
+        during = Span(start, run.span(step.report["requested"]).end)
+        for outage in outages:
+            part = outage.within(during).within(run.load)
+            if longest < part.length - OUTAGE_TOLERANCE - run.lateness_at_ends(part):
+                yield Disagreement("step-omits-outage", f"writes failed for {part.length:.2f} s during "
+                                   f"{step.report['fault']}, and its row shows {longest:.2f} s")
+
+
 def check_elections(run: Run) -> Iterator[Disagreement]:
     if run.plan.habits["role"] != "none":
         reported = (run.verdict["elections"] or []) + (run.verdict["leaderGaps"] or [])
@@ -73,4 +91,4 @@ def check_freeze(run: Run) -> Iterator[Disagreement]:
             yield Disagreement("delay-unmentioned", "the lab was frozen for over 1 s, and its report does not say so")
 
 
-CHECKS = [check_outages, check_elections, check_recoveries, check_limits, check_freeze]
+CHECKS = [check_outages, check_outages_of_steps, check_elections, check_recoveries, check_limits, check_freeze]

@@ -239,13 +239,11 @@ package struct MeasuredFinding: Sendable, Hashable {
                 late == 0
                 ? ""
                 : " This machine was busy: the lab itself was late during \(unexplained.count == 1 ? "it" : "\(late) of them")."
-            all.append(
-                Self(
-                    .outagesWithoutFault,
-                    "Clients saw \(Figures.quantity(unexplained.count, "write outage")) whose start no fault explains."
-                        + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest)).\(doubt)"
-                )
-            )
+            let text =
+                "Clients saw \(Figures.quantity(unexplained.count, "write outage")) whose start no fault explains."
+                + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest))."
+            let sentences = course.namingOtherFaults(during: longest, after: text) + doubt
+            all.append(Self(.outagesWithoutFault, sentences))
         }
         let outages = course.writes.outages
         if course.faults.count > 1, let longest = outages.longest, longest.length > 0,
@@ -253,12 +251,9 @@ package struct MeasuredFinding: Sendable, Hashable {
         {
             let scope = outages.contains { $0.withoutQuorum > 0 } ? " with an intact quorum" : ""
             let length = (longest.isClosed ? "" : "over ") + SpanText.rounded(longest.length)
-            all.append(
-                Self(
-                    .longestOutage,
-                    "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
-                )
-            )
+            let text =
+                "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
+            all.append(Self(.longestOutage, course.namingOtherFaults(during: longest, after: text)))
         }
         return all
     }

@@ -196,6 +196,7 @@ enum VerdictJSON {
             ("failedRequestsAfter5s", outage.lateFailedRequests.map(Self.failures) ?? .null),
             ("probes", .array(fault.probes.map(Self.probe))),
         ]
+        if !isCutShort { fields += Self.overlaps(of: outage, report.judgement.course) }
         fields += Self.event(report.assessment.events[outage.fault])
         let times = [
             (FaultMeasure.newLeader, outage.isElectionCutShort ? nil : outage.vacancy?.time),
@@ -209,6 +210,21 @@ enum VerdictJSON {
         return .object(
             fields + (notMeasurable.isEmpty ? [] : [("notMeasurable", .strings(notMeasurable))])
         )
+    }
+
+    /// The fields of a fault whose outages have more than one possible cause.
+    private static func overlaps(of row: FaultOutage, _ course: RunCourse) -> [(String, JSONText)] {
+        func ids(_ outage: Outage?) -> JSONText? {
+            guard let others = outage?.otherFaults, !others.isEmpty else { return nil }
+            return .array(others.map { .integer(course.faults[$0].id) })
+        }
+        let fields = [
+            ("otherFaultsInWriteOutage", ids(row.writeOutage)),
+            ("otherFaultsInReadOutage", ids(row.readOutage)),
+            ("overlappingWriteOutage", row.overlappingWriteOutage.map(Self.gap)),
+            ("overlappingReadOutage", row.overlappingReadOutage.map(Self.gap)),
+        ]
+        return fields.compactMap { name, value in value.map { (name, $0) } }
     }
 
     static func restore(_ outcome: RestoreOutcome, _ history: History) -> JSONText {

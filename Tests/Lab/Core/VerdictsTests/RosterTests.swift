@@ -85,6 +85,12 @@ private struct Run {
             FaultRecord(fields: fields.map { ($0.name, $0.value) })?.processEvents ?? []
     }
 
+    mutating func fault(_ record: FaultRecord, at time: Int64) {
+        self.history.events.append(
+            FaultStateEvent(record, origin: 0).event(at: time * Self.millisecond)
+        )
+    }
+
     /// A write every 100 ms for 20 s, which fails during `outages`.
     mutating func write(except outages: Range<Int64>..., restoredAt restore: Int64 = .max) {
         let key = self.history.symbols.intern("a")
@@ -219,6 +225,85 @@ extension Range<Int64> {
         let course = self.run.course
         #expect(course.elections.map(\.fault) == [fault])
         #expect(course.writes.outages.map(\.fault) == [fault])
+    }
+
+    @Test(
+        arguments: [
+            (6_000..<8_000, 3_001), (2_000..<6_000, 4_001), (2_000..<5_050, nil),
+            (8_950..<12_000, nil),
+        ] as [(Range<Int64>, Int64?)]
+    )
+    mutating func `a fault during another's outage gets the rest of it`(
+        time: Range<Int64>,
+        rest: Int64?
+    ) throws {
+        self.run.fault("kill n1", ["n1"], 5_000..<8_000)
+        self.run.fault("pause n3", ["n3"], time)
+        self.run.leads("n2", 6, at: 8_900)
+        self.run.write(except: 5_000..<9_000)
+        let course = self.run.course
+        let pause = try #require(course.faults.firstIndex { $0.fault.kind == .pause })
+        let (own, other) = (course.outages[1 - pause], course.outages[pause])
+        #expect(own.writeOutage?.otherFaults == (rest == nil ? [] : [pause]))
+        #expect(own.overlappingWriteOutage == nil && other.writeOutage?.gap == 0)
+        #expect(other.overlappingWriteOutage?.gap == rest.map { $0 * Run.millisecond })
+    }
+
+    @Test(
+        arguments: [
+            ("pause n3", .ineffective, true, false),
+            ("upgrade n3 --store tern", .notHealed, true, false),
+            ("upgrade n3 --store tern", .notHealed, false, true),
+        ] as [(String, FaultRecord.Outcome, Bool, Bool)]
+    )
+    mutating func `a step that failed prolongs an outage only while its member is down`(
+        words: String,
+        outcome: FaultRecord.Outcome,
+        isRunning: Bool,
+        isOther: Bool
+    ) throws {
+        let failure = ProbeResult(
+            phase: outcome == .ineffective ? .during : .after,
+            name: outcome == .ineffective ? "process n3" : ProbeResult.undoName,
+            passed: false
+        )
+        let record = FaultRecord(
+            id: 9,
+            fault: try Fault(parsing: words),
+            resolved: ["n3"],
+            requestedStart: 1_000 * Run.millisecond,
+            probes: [failure],
+            outcome: outcome
+        )
+        self.run.fault(record, at: 2_000)
+        if !isRunning { self.run.process("n3", ["stopping": 1_100, "exited": 1_200]) }
+        self.run.fault("kill n1", ["n1"], 5_000..<8_000)
+        self.run.leads("n2", 6, at: 8_900)
+        self.run.write(except: 5_000..<9_000)
+        #expect(self.run.course.writes.outages.map(\.otherFaults) == [isOther ? [0] : []])
+    }
+
+    @Test mutating func `a fault that ended in a restore does not prolong the outage after it`() {
+        self.run.fault("kill n2 n3", ["n2", "n3"], 1_000..<3_000)
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<7_000)
+        self.run.restore(at: 3_000)
+        self.run.leads("n2", 2, at: 6_800)
+        self.run.write(except: 1_000..<9_000, restoredAt: 3_000)
+        let course = self.run.course
+        #expect(course.writes.outages.map(\.otherFaults) == [[0]])
+        #expect(course.outages[1].writeOutage?.otherFaults == [])
+    }
+
+    @Test mutating func `an exceeded limit names a fault that may have prolonged the outage`() {
+        self.run.process("n1", ["exited": 2_000])
+        self.run.fault("isolate n3", ["n3>n1", "n3>n2", "n1>n3", "n2>n3"], 3_000..<4_000)
+        self.run.leads("n2", 6, at: 11_900)
+        self.run.write(except: 2_000..<12_000)
+        let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond)
+            .check(self.run.course)
+        #expect(
+            result.detail.contains("explains its start. It may have been prolonged by isolate n3")
+        )
     }
 
     @Test mutating func `an election does not explain an outage after the next write`() {

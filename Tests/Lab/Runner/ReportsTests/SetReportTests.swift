@@ -1,4 +1,5 @@
 import Basics
+import Documents
 import Foundation
 import Histories
 import LabEvents
@@ -205,6 +206,36 @@ import Verdicts
         #expect(
             SetReport(set).sentence.contains(
                 "With a, restores rolled back 40 acknowledged writes in 1 run, and did not notify 3 watchers."
+            )
+        )
+    }
+
+    @Test func `a report and a set mark an outage that two faults share`() throws {
+        var run = AssessedRun()
+        try run.fault("pause n1", on: ["n1"], 2_000..<6_000)
+        try run.fault("pause n2", on: ["n2"], 4_000..<6_000)
+        let report = run.report(hang: 2_000..<7_000)
+        let terminal = report.terminalSections(isBrief: true).flatMap(\.terminalLines)
+            .joined(separator: "\n")
+        #expect(terminal.contains(/… with another\D*yes/), "\(terminal)")
+        #expect(terminal.contains(/… begun by another\D*3.00 s/), "\(terminal)")
+        #expect(report.text(as: .html).contains("begun by another cause"))
+        let markdown = report.text(as: .markdown)
+        #expect(markdown.contains(/no writes for 5.00 s \(.*with another fault\)/))
+        #expect(markdown.contains(/no writes for 3.00 s \(.*begun by another cause\)/))
+        #expect(markdown.contains("followed pause n1. It may have been prolonged by pause n2."))
+        let directory = try TemporaryDirectory()
+        try report.text(as: .json).write(
+            toFile: "\(directory.path)/verdict.json",
+            atomically: true,
+            encoding: .utf8
+        )
+        var set = self.set()
+        set.runs = [try RunSample(RunFiles(path: directory.path))]
+        set.runs[0].verdict = .holds
+        #expect(
+            try SetReport(set).text(as: .markdown).contains(
+                "more than one possible cause under pause n1, pause n2."
             )
         )
     }

@@ -108,7 +108,38 @@ struct Attribution {
                 restore.flatMap { $0.time.overlaps(time) ? $0.position : nil } ?? election?.fault
                 ?? self.cause(among: near, onset, leader: leader)?.position
         }
+        self.noteOtherFaults(in: &answers.outages)
         return answers
+    }
+
+    /// No history shows how long an outage would have lasted without the other faults during it.
+    private func noteOtherFaults(in outages: inout [Outage]) {
+        for fault in self.candidates where !fault.record.isRestore && !fault.record.wasIdle {
+            let window = fault.record.window(until: fault.time.upperBound)
+            for index in outages.overlapping(window).indices {
+                let time = outages[index].time
+                // Both ends of an outage are known only to the canary's interval.
+                let isInside =
+                    window.upperBound > time.lowerBound + History.canaryInterval
+                    && window.lowerBound < time.upperBound - History.canaryInterval
+                if isInside, outages[index].fault != fault.position,
+                    !self.hasWornOff(fault.record, by: time.lowerBound)
+                {
+                    outages[index].otherFaults.append(fault.position)
+                }
+            }
+        }
+    }
+
+    /// An operation that failed has no end, but lasts only while one of its members is out of service.
+    private func hasWornOff(_ fault: FaultRecord, by time: Int64) -> Bool {
+        guard fault.isOperation, fault.isStuck, fault.requestedStart < time else { return false }
+        let before = time - History.canaryInterval
+        return fault.hit.allSatisfy { member in
+            !self.timeline.spans(of: member).contains {
+                $0.time.contains(before) && $0.state != .running
+            }
+        }
     }
 
     /// An election with unknown time can begin long before its fault.

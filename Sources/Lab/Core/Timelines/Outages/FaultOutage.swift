@@ -49,6 +49,10 @@ package struct FaultOutage: Sendable, Hashable {
     package var writeOutage: Outage?
     /// The same for linearizable reads.
     package var readOutage: Outage?
+    /// The longest write outage with another cause that it may have prolonged, from its own start on.
+    package var overlappingWriteOutage: Outage?
+    /// The same for linearizable reads.
+    package var overlappingReadOutage: Outage?
     /// For a restore, the longest time without an acknowledged write that overlaps it.
     ///
     /// It counts against no limit. The `writeOutage` of a restore is that after its completion.

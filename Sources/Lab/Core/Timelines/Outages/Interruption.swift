@@ -47,6 +47,14 @@ extension RunCourse {
             && self.lateness.isOverloaded(during: event.time, byAtLeast: History.canaryInterval)
     }
 
+    /// A text about an outage, followed by a sentence that names the other faults during it, if any.
+    package func namingOtherFaults(during outage: Outage?, after text: String) -> String {
+        guard let outage, let first = outage.otherFaults.first else { return text }
+        let count = outage.otherFaults.count
+        let more = count > 1 ? " and \(count - 1) more" : ""
+        return "\(text) It may have been prolonged by \(self.faults[first].title)\(more)."
+    }
+
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.
     package var quorumDoubt: String? { self.availability == nil ? nil : Self.unknownQuorum }
 

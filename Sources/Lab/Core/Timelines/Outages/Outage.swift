@@ -15,15 +15,18 @@ package struct Outage: Interruption, Sendable, Hashable {
     var breaks: [Range<Int64>] = []
     /// The breaks in which a member that may have served had no request.
     var unasked: [Range<Int64>] = []
-    /// The unknown time in which some keys were served, in nanoseconds; see `PartialOutages`.
-    package var partialLength: Int64 = 0
+    /// The unknown parts in which some keys were served; see `PartialOutages`.
+    var partial: [Range<Int64>] = []
     package var fault: Int?
+    /// The positions of the other faults that were in effect during it, and may have prolonged it.
+    package var otherFaults: [Int] = []
 
     /// The length of the whole gap, in nanoseconds.
     package var gap: Int64 { Int64(self.time.count) }
     /// Even the canary notices the end of an outage only with its next request.
     package var error: Int64 { max(self.untried, History.canaryInterval) }
     package var unaskedLength: Int64 { self.unasked.parts(of: self.time).length }
+    package var partialLength: Int64 { self.partial.parts(of: self.time).length }
     package var isPartial: Bool { self.partialLength > 0 }
     package var withoutQuorum: Int64 { self.gap - self.length }
 

@@ -82,12 +82,17 @@ final class OutageTable {
                 let start = fault.isRestore ? window.upperBound : .min
                 // No client saw the cluster after a restore that outlasted the load.
                 guard start < answers.load.upperBound else { return nil }
-                return own?.map { $0.suffix(from: start) }.longest
+                return own?.map { self.part(of: $0, from: start) }.longest
                     ?? answers.noOutage(during: window)
             }
             row.writeOutage = longest(writes[index], course.writes)
             row.readOutage = longest(reads[index], course.reads)
             let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(window) }
+            let prolonged = overlapping.map { outages in
+                outages.filter { $0.otherFaults.contains(index) }
+                    .map { $0.suffix(from: window.lowerBound) }.max { $0.gap < $1.gap }
+            }
+            (row.overlappingWriteOutage, row.overlappingReadOutage) = (prolonged[0], prolonged[1])
             if fault.isRestore {
                 let downtimes = overlapping.map { $0.max { $0.gap < $1.gap } }
                 (row.writeDowntime, row.readDowntime) = (downtimes[0], downtimes[1])
@@ -98,6 +103,16 @@ final class OutageTable {
             }
             return row
         }
+    }
+
+    /// The part of an outage from a time on, with the other faults that lasted into it.
+    private func part(of outage: Outage, from start: Int64) -> Outage {
+        var part = outage.suffix(from: start)
+        let time = part.time
+        part.otherFaults.removeAll {
+            !self.course.faults[$0].window(until: self.end).overlaps(time)
+        }
+        return part
     }
 
     /// Whether a request failed during a fault, or one of its members was out of service.

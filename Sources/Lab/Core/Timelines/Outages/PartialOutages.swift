@@ -86,7 +86,7 @@ struct PartialOutages {
                 unknown: (others.flatMap(\.unknown) + unknown).merged,
                 breaks: (others.flatMap(\.breaks) + unknown).merged,
                 unasked: others.flatMap(\.unasked),
-                partialLength: others.map(\.partialLength).reduce(unknown.length, +)
+                partial: (others.flatMap(\.partial) + unknown).merged
             )
             result.outages.replaceSubrange(others.indices, with: [joined])
         }

@@ -149,9 +149,13 @@ package struct TimeLimit: Checker {
             ? ", of which \(Self.rounded(event.unknownLength)) is unknown" : ""
         let noun = (event as? Election).map { $0.isSameTerm ? "time without a leader" : "election" }
         let cause = event.fault.map { "The fault was \(course.faults[$0].title)." }
+        let outage = event as? Outage
+        let hasOtherFaults = outage?.otherFaults.isEmpty == false
+        let unexplained = "No fault of the lab explains \(hasOtherFaults ? "its start" : "it")."
+        let causes = course.namingOtherFaults(during: outage, after: cause ?? unexplained)
         return
             "The \(noun ?? "outage") at \(course.clock.moment(event.time.lowerBound)) lasted \(event.isClosed ? "" : "over ")"
-            + "\(Self.rounded(whole))\(excluded)\(unknown). The limit is \(SpanText.print(self.limit)). \(cause ?? "No fault of the lab explains it.")"
+            + "\(Self.rounded(whole))\(excluded)\(unknown). The limit is \(SpanText.print(self.limit)). \(causes)"
     }
 
     static func rounded(_ nanoseconds: Int64) -> String {

@@ -182,7 +182,7 @@ struct EventTable {
 
     private func effect(_ row: FaultOutage) -> String {
         let failures = row.failedRequests.application
-        let cause = row.sharesFailures ? ", with another fault" : ""
+        let cause = row.sharesFailures ? ", \(OutageWords.otherFault)" : ""
         let workload = row.failedRequests.total
         let isOnlyCanary =
             failures.failed > 0 && workload.requests > 0 && workload.failed == 0
@@ -193,9 +193,10 @@ struct EventTable {
             + self.slowdown(during: row.window)
         if row.areOutagesCutShort { return "a restore overlaps it" + share }
         for (name, kind) in [("writes", OperationClass.write), ("reads", .read)] {
-            let (own, downtime) = row.figures(of: kind)
-            guard let outage = downtime ?? own, outage.gap > 0 else { continue }
-            let notes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
+            let (figure, downtime) = row.figures(of: kind)
+            guard let outage = downtime ?? figure, outage.gap > 0 else { continue }
+            let ownNotes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
+            let notes = ownNotes + OutageWords.otherCauses(of: kind, in: row)
             let cause = notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))"
             return
                 "no \(name) for \(outage.isClosed ? "" : "over ")\(SpanText.rounded(outage.gap))\(cause)\(share)"

@@ -6,12 +6,13 @@ import TerminalText
 import Timelines
 
 extension OutageWords {
+    private static let kinds = [OperationClass.write, .read]
+
     var section: Section? {
         let outages = self.report.clusterOutages
-        let times = outages.flatMap {
-            [$0.writeOutage, $0.readOutage, $0.writeDowntime, $0.readDowntime].map { $0?.gap } + [
-                $0.recovery
-            ]
+        let times = outages.flatMap { row in
+            let figures = Self.kinds.map(row.figures).flatMap { [$0.outage, $0.downtime] }
+            return figures.map { $0?.gap } + [row.recovery]
         }
         let longest = max(1, times.compactMap(\.self).max() ?? 1)
         let hasCatchUps = self.hasCatchUps
@@ -61,6 +62,8 @@ extension OutageWords {
             lead:
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
                 + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
+                + "Any other fault during an outage may have prolonged it, so its row shows the outage too, "
+                + "without the time before that fault. "
                 + uncounted + "Recovery is the time from the end of the fault "
                 + "until writes are acknowledged and \(answerer) has answered a request."
                 + (hasCatchUps ? catchUp : ""),
@@ -93,18 +96,34 @@ extension OutageWords {
         let heads = [
             self.report.outageSubject, "New leader", "Write outage", "Read outage", "Recovery",
         ]
+        let rows = self.report.clusterOutages.flatMap { self.rows($0) + self.rowsOfOtherCauses($0) }
         return Section(
             "outages",
             self.report.outageTitle,
-            .table(Table(heads, texts: self.report.clusterOutages.flatMap(self.rows)))
+            .table(Table(heads, texts: rows))
         )
+    }
+
+    /// The rows that say which outages have more than one possible cause.
+    private func rowsOfOtherCauses(_ row: FaultOutage) -> [[String]] {
+        guard !row.areOutagesCutShort else { return [] }
+        let isShared = [row.writeOutage, row.readOutage].map { $0?.otherFaults.isEmpty == false }
+        let others = Self.kinds.map(row.notableOverlap)
+        var rows: [[String]] = []
+        if isShared.contains(true) {
+            rows.append(["… \(Self.otherFault)", ""] + isShared.map { $0 ? "yes" : "-" } + [""])
+        }
+        if others.contains(where: { $0 != nil }) {
+            rows.append(["… \(Self.otherStart)", ""] + others.map(self.length) + [""])
+        }
+        return rows
     }
 
     /// One row, and a second with the time without a quorum or the outages after a restore.
     private func rows(_ row: FaultOutage) -> [[String]] {
         let fault = self.report.faults[row.fault]
         let title = fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
-        let gaps = [OperationClass.write, .read].map { kind in
+        let gaps = Self.kinds.map { kind in
             let (outage, downtime) = row.figures(of: kind)
             let isWord = row.areOutagesCutShort || (downtime ?? outage)?.gap == 0
             return isWord ? self.gap(in: kind, of: row)[0] : self.length(downtime ?? outage)
@@ -114,7 +133,7 @@ extension OutageWords {
             title: title,
             figures: gaps + [row.recovery.map(OutageWords.time) ?? "-"]
         )
-        let outages = [row.writeOutage, row.readOutage]
+        let outages = Self.kinds.map { row.figures(of: $0).outage }
         if fault.isRestore {
             return first + [["… after the restore", ""] + outages.map(self.length) + [""]]
         }

@@ -71,7 +71,7 @@ extension RunReport {
             "other-outages",
             "Unexplained outages",
             lead:
-                "No fault of the lab and no election explains these outages. The longest is first.",
+                "No fault of the lab and no election explains the start of these outages. The longest is first.",
             .table(Table(["Unexplained outage", "Length"], texts: rows))
         )
     }
@@ -84,7 +84,7 @@ extension RunReport {
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
             let others =
-                row.sharesFailures || row.includesOtherFailures ? ", with another fault" : ""
+                row.sharesFailures || row.includesOtherFailures ? ", \(OutageWords.otherFault)" : ""
             periods.append(
                 ("during \(self.faults[row.fault].shortTitle)\(others)", row.failedRequests)
             )

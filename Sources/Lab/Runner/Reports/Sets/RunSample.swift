@@ -39,6 +39,8 @@ package struct FaultSample: Sendable, Codable {
     var harnessDelays: [String: Int64]?
     /// Whether it hit the leader, and was healed before another was elected.
     var healedFirst = false
+    /// True if its write outage, or one during it, has more than one possible cause.
+    var sharesWriteOutage: Bool?
     var failedRequestsAfter5s: RequestCount?
     var failedRequests: RequestCount?
     /// Those of an application with all endpoints; nil in the files of older versions.
@@ -340,6 +342,8 @@ private struct VerdictFile: Decodable {
         var effective: Span
         var leadership: Leadership
         var writeOutage: Span?
+        var otherFaultsInWriteOutage: [Int]?
+        var overlappingWriteOutage: Span?
         var catchUp: Int64?
         var failedRequests: Failures?
         var harnessDelays: [String: Int64]?
@@ -372,6 +376,9 @@ private struct VerdictFile: Decodable {
                 sample.times[FaultMeasure.writeOutage.rawValue] = length
             } else {
                 sample.unfinished[FaultMeasure.writeOutage.rawValue] = length
+            }
+            if self.otherFaultsInWriteOutage != nil || self.overlappingWriteOutage != nil {
+                sample.sharesWriteOutage = true
             }
             var lowerEnds: [String: Int64] = [:]
             lowerEnds[FaultMeasure.newLeader.rawValue] = leadership.range?.min

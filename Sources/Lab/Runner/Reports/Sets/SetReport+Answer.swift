@@ -208,7 +208,7 @@ extension SetReport {
         let faults = self.overview.faults
         let subject = faults.count > 6 ? "\(faults.count) faults" : faults.joined(separator: ", ")
         return
-            "A variant's times and shares are the medians of its runs. An election is needless without a fault, or if its fault already had one."
+            "A variant's times and shares are the medians of its runs. An election is needless if no fault explains it, or if its fault already had one."
             + (faults.isEmpty ? "" : " Failover is the mean time to a new leader after \(subject).")
     }
 

@@ -256,7 +256,7 @@ package struct SetReport: SetResult {
                 faults.count(
                     where: \.healedFirst
                 ),
-            "Elections that count only for percentiles (without a fault, or not its longest)":
+            "Elections that count only for percentiles (unexplained, or not a fault's longest)":
                 self.set.runs.filter { $0.verdict != .inconclusive }.flatMap(
                     \.timeSamples.elections
                 ).count { !$0.isInDoubt } - faults.count { $0.wait(.newLeaderWithin) != nil },
@@ -266,7 +266,12 @@ package struct SetReport: SetResult {
         ]
         let older =
             "Some runs are from an older version, which measured times by other rules. Failed requests are the clients' share in all runs. tern report measures a run again."
+        let sharing = faults.filter { $0.sharesWriteOutage == true }.map(\.fault).distinct
+        let shared =
+            "Write outages had more than one possible cause under \(sharing.joined(separator: ", "))."
+            + " Each counts in full for the fault that began it, and for no other."
         return self.set.notes + (self.set.mixesVersions ? [older] : [])
+            + (sharing.isEmpty ? [] : [shared])
             + counts.filter { $0.value > 0 }.map { "\($0.key): \(Figures.count($0.value))." }
     }
 }
