@@ -95,8 +95,7 @@ extension Judgement {
         guard !self.course.history.hasEtcdAPI, let time = self.wrongDataTime
         else { return [] }
         let forced = self.course.faults.filter {
-            $0.fault.isForced && $0.fault.has(.discardsData) && !$0.hasSparedAll
-                && $0.requestedStart <= time
+            $0.fault.isForced && $0.fault.has(.discardsData) && $0.requestedStart <= time
         }
         guard let first = forced.first else { return [] }
         let steps = forced.count == 1 ? "\"\(first.fault)\"" : "\(forced.count) steps"

@@ -55,6 +55,26 @@ import Verdicts
         #expect(Symptom.all(in: judgement).map(\.name) == symptoms)
     }
 
+    @Test(arguments: [true, false])
+    func `a corruption hides later symptoms only if it changed a file`(isSpared: Bool) throws {
+        var history = History()
+        history.header = [.init("store", "etcd 3.5.16")]
+        history.events = [AnomalyEvent.failure(of: "defrag", cause: "", "It failed.").event(at: 3)]
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "corrupt n1 db"),
+            resolved: ["n1"],
+            requestedStart: 1,
+            requestedEnd: 2,
+            probes: isSpared ? [.spared("n1", "was left unchanged")] : []
+        )
+        let judgement = Judgement(
+            course: RunCourse(of: history, faults: [record]),
+            outcome: CheckOutcome(violations: [])
+        )
+        #expect(Symptom.all(in: judgement).map(\.name) == (isSpared ? ["defrag-failed"] : []))
+    }
+
     @Test(arguments: [("move-leader db2", ["no-recovery"]), ("replace db2", [])])
     func `a system must recover from a failed hand-over, but not from a failed replacement`(
         step: String,

@@ -94,7 +94,7 @@ public struct FaultRecord: Codable, Hashable, Sendable {
     public var effectiveStart: Int64?
     /// When it was undone; nil while it lasts.
     public var effectiveEnd: Int64?
-    /// For `old-disk`, when the lab began to replace the member's files; older histories lack it.
+    /// For `old-disk`, when the lab began to put the copy in place; older histories lack it.
     public var revertedAt: Int64?
     /// The looks taken, in order of time.
     public var probes: [ProbeResult]

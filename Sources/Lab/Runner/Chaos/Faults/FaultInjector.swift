@@ -321,7 +321,7 @@ package actor FaultInjector {
         change(&self.active[index])
     }
 
-    /// Records that `old-disk` begins to replace its member's files.
+    /// Records that `old-disk` begins to put the copy in place.
     package func noteRevert(by id: Int) {
         self.update(id) { $0.record.revertedAt = MonotonicClock.now() }
         self.noteDiskChange(by: id)

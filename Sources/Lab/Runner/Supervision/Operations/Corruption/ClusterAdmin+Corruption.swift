@@ -66,7 +66,11 @@ extension ClusterAdmin {
             try await self.destroy(member.name)
             guard let damage = try await self.procedures.prepare(corruption, of: member, seed: seed)
             else {
-                return .result(member.name, "has no data to damage in that file", passed: false)
+                return .result(
+                    member.name,
+                    "has no data to damage in any matching file",
+                    passed: false
+                )
             }
             await self.injector.noteDiskChange(by: self.faultID)
             try damage.apply()
