@@ -171,6 +171,17 @@ private typealias Run = TimedRun
         #expect(try run.result("writeOutage.p50=500ms").status == .violated)
     }
 
+    @Test func `the last slow answers before a heal are no outage`() {
+        let run = TimedRun { time, _ in
+            switch time {
+            case 5_000..<8_000: .write(after: 800 - time % 400)
+            case 8_000..<8_400: .unsent
+            default: .write()
+            }
+        }
+        #expect(run.gaps == [])
+    }
+
     @Test func `a gap above the limit is an outage, although every write is slow then`() throws {
         let run = Run { time, _ in
             .write(after: (5_000..<15_000).contains(time) ? 6_000 - (time - 5_000) % 3_000 : 1)

@@ -49,8 +49,6 @@ struct OutageSearch {
     private let majority: MajorityTime?
     /// Whether an endpoint can be a load balancer, which fails some requests all the time.
     private let mayBeBalanced: Bool
-    /// Whether few requests can be open at once, so that slow answers come in bursts.
-    private let hasFewOpenRequests: Bool
 
     init(for wanted: OperationClass, in requests: LoadRequests, majority: MajorityTime) {
         let history = requests.history
@@ -97,7 +95,6 @@ struct OutageSearch {
             limit ?? .max,
             Self.ordinaryGap(atLatency: latencies.isEmpty ? 0 : latencies.percentile(25))
         )
-        self.hasFewOpenRequests = !history.hasEtcdAPI
         self.mayBeBalanced = history.isOfExistingCluster || requests.isBalanced
         self.majority = wanted == .serializableRead ? nil : majority
     }
@@ -247,12 +244,11 @@ struct OutageSearch {
         guard gap.count > History.canaryInterval, let own = self.byMember[member] else {
             return false
         }
-        var explained = Self.ordinaryGap(atLatency: self.latency(after: gap.upperBound))
-        if self.hasFewOpenRequests {
-            let steady = Self.leastLatency(of: own, before: gap.lowerBound)
-            explained = max(explained, History.canaryInterval + steady)
-        }
-        let ordinary = min(self.ordinaryMax, explained)
+        let byLaterRequests = Self.ordinaryGap(atLatency: self.latency(after: gap.upperBound))
+        // Slow answers come in bursts, and the requests after the last burst may be fast again.
+        let byEarlierRequests =
+            History.canaryInterval + Self.leastLatency(of: own, before: gap.lowerBound)
+        let ordinary = min(self.ordinaryMax, max(byLaterRequests, byEarlierRequests))
         var first = own.countInFront { $0.time.lowerBound < gap.lowerBound }
         // A request that failed, and was overdue while others were served, was lost before the gap.
         while let earlier = own[..<first].last, earlier.time.upperBound > gap.lowerBound,
