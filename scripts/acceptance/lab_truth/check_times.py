@@ -38,13 +38,14 @@ def check_outages(run: Run) -> Iterator[Disagreement]:
 
 
 def check_outages_of_steps(run: Run) -> Iterator[Disagreement]:
-    """Whatever began an outage, the row of a step shows at least the part that overlaps the step."""
+    """Whatever began an outage, a step gets at least the part that overlaps it."""
     outages = figures.measurable_outages(run, of_writes=True)
     for step in run.steps:
-        has_failed = step.is_operation and step.report["outcome"] != "effective"
-        if not step.report["tookEffect"] or has_failed or step.instances:
+        # A step that the lab gave up has no end.
+        if not step.report["tookEffect"] or step.report["requested"].get("to") is None or step.instances:
             continue
-        shown = [step.report["writeOutage"], step.report.get("overlappingWriteOutage")]
+        own = [entry for entry in run.verdict["writeOutages"] or [] if entry["fault"] == step.report["id"]]
+        shown = [*own, step.report.get("overlappingWriteOutage")]
         longest = max((entry["gap"]["length"] / 1e9 for entry in shown if entry), default=0)
         start = step.span.start if step.is_operation else run.span(step.report["effective"]).start
         during = Span(start, run.span(step.report["requested"]).end)
@@ -52,7 +53,7 @@ def check_outages_of_steps(run: Run) -> Iterator[Disagreement]:
             part = outage.within(during).within(run.load)
             if longest < part.length - OUTAGE_TOLERANCE - run.lateness_at_ends(part):
                 yield Disagreement("step-omits-outage", f"writes failed for {part.length:.2f} s during "
-                                   f"{step.report['fault']}, and its row shows {longest:.2f} s")
+                                   f"{step.report['fault']}, and the lab gives it {longest:.2f} s")
 
 
 def check_elections(run: Run) -> Iterator[Disagreement]:

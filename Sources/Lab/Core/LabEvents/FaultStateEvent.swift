@@ -53,4 +53,10 @@ extension History {
         }
         return records.values.sorted { $0.id < $1.id }
     }
+
+    /// The times at which the lab gave up the faults that have no end for that reason, by their IDs.
+    package var failureTimes: [Int: Int64] {
+        let failures = self.events(of: FaultStateEvent.self).filter(\.event.record.isStuck)
+        return Dictionary(failures.map { ($0.event.record.id, $0.time) }, uniquingKeysWith: min)
+    }
 }

@@ -89,6 +89,7 @@ package struct RunCourse: Sendable {
             self.setup,
             instances: program.instances,
             exits: self.exits,
+            failureTimes: history.failureTimes,
             end: duration
         )
         let labelled = causes.attributed(losses, majority)

@@ -196,6 +196,11 @@ enum VerdictJSON {
             ("failedRequestsAfter5s", outage.lateFailedRequests.map(Self.failures) ?? .null),
             ("probes", .array(fault.probes.map(Self.probe))),
         ]
+        let failures = outage.failedRequests
+        let hasFailures = failures.total.failed + failures.application.failed > 0
+        if hasFailures, outage.sharesFailures || outage.includesOtherFailures {
+            fields.append(("sharesFailedRequests", .boolean(true)))
+        }
         if !isCutShort { fields += Self.overlaps(of: outage, report.judgement.course) }
         fields += Self.event(report.assessment.events[outage.fault])
         let times = [

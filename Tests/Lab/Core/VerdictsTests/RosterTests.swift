@@ -249,19 +249,23 @@ extension Range<Int64> {
         #expect(other.overlappingWriteOutage?.gap == rest.map { $0 * Run.millisecond })
     }
 
+    /// The step begins at 1 s, and the outage at 5 s.
     @Test(
         arguments: [
-            ("pause n3", .ineffective, true, false),
-            ("upgrade n3 --store tern", .notHealed, true, false),
-            ("upgrade n3 --store tern", .notHealed, false, true),
-        ] as [(String, FaultRecord.Outcome, Bool, Bool)]
+            ("pause n3", 2_000, nil, false), ("upgrade n3 --store tern", 2_000, nil, false),
+            ("upgrade n3 --store tern", 2_000, 1_200, true),
+            ("upgrade n3 --store tern", 2_000, 4_000, false),
+            ("upgrade n3 --store tern", 7_000, nil, true),
+        ] as [(String, Int64, Int64?, Bool)]
     )
-    mutating func `a step that failed prolongs an outage only while its member is down`(
+    mutating func `an operation that failed lasts until its members run again`(
         words: String,
-        outcome: FaultRecord.Outcome,
-        isRunning: Bool,
+        failureTime: Int64,
+        exit: Int64?,
         isOther: Bool
     ) throws {
+        let fault = try Fault(parsing: words)
+        let outcome: FaultRecord.Outcome = fault.operation == nil ? .ineffective : .notHealed
         let failure = ProbeResult(
             phase: outcome == .ineffective ? .during : .after,
             name: outcome == .ineffective ? "process n3" : ProbeResult.undoName,
@@ -269,40 +273,47 @@ extension Range<Int64> {
         )
         let record = FaultRecord(
             id: 9,
-            fault: try Fault(parsing: words),
+            fault: fault,
             resolved: ["n3"],
             requestedStart: 1_000 * Run.millisecond,
             probes: [failure],
             outcome: outcome
         )
-        self.run.fault(record, at: 2_000)
-        if !isRunning { self.run.process("n3", ["stopping": 1_100, "exited": 1_200]) }
+        self.run.fault(record, at: failureTime)
+        if let exit { self.run.process("n3", ["stopping": exit - 100, "exited": exit]) }
         self.run.fault("kill n1", ["n1"], 5_000..<8_000)
         self.run.leads("n2", 6, at: 8_900)
         self.run.write(except: 5_000..<9_000)
         #expect(self.run.course.writes.outages.map(\.otherFaults) == [isOther ? [0] : []])
     }
 
-    @Test mutating func `a fault that ended in a restore does not prolong the outage after it`() {
+    @Test mutating func `an outage that began before a restore belongs to its first cause`() {
         self.run.fault("kill n2 n3", ["n2", "n3"], 1_000..<3_000)
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<7_000)
         self.run.restore(at: 3_000)
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: 1_000..<9_000, restoredAt: 3_000)
         let course = self.run.course
-        #expect(course.writes.outages.map(\.otherFaults) == [[0]])
+        #expect(course.writes.outages.map(\.fault) == [0])
+        #expect(course.writes.outages.map(\.otherFaults) == [[1]])
+        #expect(course.outages[1].writeOutage?.gap == 2_001 * Run.millisecond)
         #expect(course.outages[1].writeOutage?.otherFaults == [])
+        let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond).check(course)
+        #expect(result.detail.hasSuffix("The fault was restore backup.db → n1, n2, n3."))
     }
 
     @Test mutating func `an exceeded limit names a fault that may have prolonged the outage`() {
         self.run.process("n1", ["exited": 2_000])
+        self.run.fault("slow-cpu n2 50%", ["n2"], 3_500..<4_000)
         self.run.fault("isolate n3", ["n3>n1", "n3>n2", "n1>n3", "n2>n3"], 3_000..<4_000)
         self.run.leads("n2", 6, at: 11_900)
         self.run.write(except: 2_000..<12_000)
         let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond)
             .check(self.run.course)
         #expect(
-            result.detail.contains("explains its start. It may have been prolonged by isolate n3")
+            result.detail.contains(
+                "explains its start. The outage may have been prolonged by isolate n3 → n3, n1, or by 1 other fault."
+            )
         )
     }
 

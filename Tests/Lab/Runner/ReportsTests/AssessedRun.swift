@@ -56,12 +56,13 @@ struct AssessedRun {
         }
     }
 
-    /// The first server's client waits for one request throughout `hang`.
+    /// The first server's client waits for one request throughout `hang`, and for another throughout `secondHang`.
     ///
     /// Every third request in `scattered` is refused.
     func report(
         through servers: [String] = ["n1"],
         hang: Range<Int64> = 0..<0,
+        secondHang: Range<Int64> = 0..<0,
         slow: Range<Int64> = 0..<0,
         scattered: Range<Int64> = 0..<0
     ) -> RunReport {
@@ -70,6 +71,7 @@ struct AssessedRun {
         let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
         var revision: Int64 = 1
         for time in stride(from: Int64(0), to: 20_000, by: 100) {
+            let hang = secondHang.contains(time) ? secondHang : hang
             for (index, server) in servers.enumerated() {
                 let hangs = index == 0 && hang.contains(time)
                 if hangs, time > hang.lowerBound { continue }

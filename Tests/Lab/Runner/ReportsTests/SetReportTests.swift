@@ -218,12 +218,16 @@ import Verdicts
         let terminal = report.terminalSections(isBrief: true).flatMap(\.terminalLines)
             .joined(separator: "\n")
         #expect(terminal.contains(/… with another\D*yes/), "\(terminal)")
-        #expect(terminal.contains(/… begun by another\D*3.00 s/), "\(terminal)")
-        #expect(report.text(as: .html).contains("begun by another cause"))
+        #expect(terminal.contains(/… begun by another\D*yes/), "\(terminal)")
+        let cells = report.outages.map { OutageWords(report: report).gap(in: .write, of: $0) }
+        #expect(cells.map(\.first) == ["5.00 s", "3.00 s"])
+        #expect(cells.map(\.last) == ["with another fault", "begun by another cause"])
         let markdown = report.text(as: .markdown)
         #expect(markdown.contains(/no writes for 5.00 s \(.*with another fault\)/))
         #expect(markdown.contains(/no writes for 3.00 s \(.*begun by another cause\)/))
-        #expect(markdown.contains("followed pause n1. It may have been prolonged by pause n2."))
+        #expect(
+            markdown.contains("followed pause n1. The outage may have been prolonged by pause n2.")
+        )
         let directory = try TemporaryDirectory()
         try report.text(as: .json).write(
             toFile: "\(directory.path)/verdict.json",
@@ -233,10 +237,29 @@ import Verdicts
         var set = self.set()
         set.runs = [try RunSample(RunFiles(path: directory.path))]
         set.runs[0].verdict = .holds
+        let notes = try SetReport(set).text(as: .markdown)
+        #expect(notes.contains("more than one possible cause under pause n1, pause n2."))
+        #expect(notes.contains("requests under pause n1 can include those of another"))
+    }
+
+    @Test(arguments: [
+        (true, "also 5.00 s with 4.90 s without a quorum"),
+        (false, "also 5.00 s begun by another cause"),
+    ])
+    func `a row mentions an outage that is longer than its own`(
+        isOwn: Bool,
+        note: String
+    ) throws {
+        var run = AssessedRun()
+        if !isOwn {
+            try run.fault("pause n3", on: ["n3"], 1_000..<8_900)
+            try run.fault("pause n1", on: ["n1"], 2_000..<6_900)
+        } else {
+            try run.fault("pause n2 n3", on: ["n2", "n3"], 2_000..<6_900)
+        }
+        let report = run.report(hang: 2_000..<7_000, secondHang: 8_900..<9_900)
         #expect(
-            try SetReport(set).text(as: .markdown).contains(
-                "more than one possible cause under pause n1, pause n2."
-            )
+            OutageWords(report: report).gap(in: .write, of: report.outages[0]) == ["1.00 s", note]
         )
     }
 

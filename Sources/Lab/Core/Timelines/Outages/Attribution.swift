@@ -31,6 +31,8 @@ struct Attribution {
     private let components: [String]
     /// In order of time.
     private let exits: [UnplannedExit]
+    /// When the lab gave up a fault or an operation, by its ID.
+    private let failureTimes: [Int: Int64]
 
     /// Faults on `instances`, the processes of the user's program, cause nothing in the cluster.
     ///
@@ -41,12 +43,14 @@ struct Attribution {
         _ setup: RecordedSetup,
         instances: [String],
         exits: [UnplannedExit],
+        failureTimes: [Int: Int64],
         end: Int64
     ) {
         let controllers = setup.components.filter { !setup.apiRoutes.contains($0) }
         self.timeline = timeline
         self.components = setup.components
         self.exits = exits
+        self.failureTimes = failureTimes
         self.candidates = faults.enumerated().filter {
             !$1.touches(instances) && !$1.touchesOnly(controllers)
         }.map {
@@ -105,7 +109,7 @@ struct Attribution {
             }
             let leader = self.timeline.lastLeader(upTo: time.lowerBound)?.member ?? ""
             answers.outages[index].fault =
-                restore.flatMap { $0.time.overlaps(time) ? $0.position : nil } ?? election?.fault
+                restore.flatMap { $0.time.overlaps(onset) ? $0.position : nil } ?? election?.fault
                 ?? self.cause(among: near, onset, leader: leader)?.position
         }
         self.noteOtherFaults(in: &answers.outages)
@@ -114,39 +118,40 @@ struct Attribution {
 
     /// No history shows how long an outage would have lasted without the other faults during it.
     private func noteOtherFaults(in outages: inout [Outage]) {
-        for fault in self.candidates where !fault.record.isRestore && !fault.record.wasIdle {
-            let window = fault.record.window(until: fault.time.upperBound)
+        for fault in self.candidates where !fault.record.wasIdle {
+            let window = fault.record.onset..<max(fault.record.onset, self.endOfEffect(of: fault))
             for index in outages.overlapping(window).indices {
-                let time = outages[index].time
+                let outage = outages[index]
                 // Both ends of an outage are known only to the canary's interval.
-                let isInside =
-                    window.upperBound > time.lowerBound + History.canaryInterval
-                    && window.lowerBound < time.upperBound - History.canaryInterval
-                if isInside, outages[index].fault != fault.position,
-                    !self.hasWornOff(fault.record, by: time.lowerBound)
-                {
+                let first = max(window.lowerBound, outage.time.lowerBound + History.canaryInterval)
+                let last = min(window.upperBound, outage.time.upperBound - History.canaryInterval)
+                if first < last, outage.fault != fault.position {
                     outages[index].otherFaults.append(fault.position)
                 }
             }
         }
     }
 
-    /// An operation that failed has no end, but lasts only while one of its members is out of service.
-    private func hasWornOff(_ fault: FaultRecord, by time: Int64) -> Bool {
-        guard fault.isOperation, fault.isStuck, fault.requestedStart < time else { return false }
-        let before = time - History.canaryInterval
-        return fault.hit.allSatisfy { member in
-            !self.timeline.spans(of: member).contains {
-                $0.time.contains(before) && $0.state != .running
-            }
+    /// An operation that the lab gave up has no end, but its effect is over when its members run again.
+    private func endOfEffect(of fault: Candidate) -> Int64 {
+        guard fault.record.isOperation, let failure = self.failureTimes[fault.record.id] else {
+            return fault.time.upperBound
         }
+        let absences = fault.record.hit.flatMap { member in
+            self.timeline.spans(of: member).drop { $0.time.upperBound <= failure }
+                .prefix { $0.state != .running }
+        }
+        return absences.map(\.time.upperBound).reduce(failure, max)
+    }
+
+    private func candidate(at position: Int) -> Candidate {
+        self.candidates[self.candidates.countInFront { $0.position < position }]
     }
 
     /// An election with unknown time can begin long before its fault.
     private func isRequested(_ position: Int?, after time: Int64) -> Bool {
         guard let position else { return false }
-        return self.candidates[self.candidates.countInFront { $0.position < position }].time
-            .lowerBound > time
+        return self.candidate(at: position).time.lowerBound > time
     }
 
     /// For each of some ascending periods, the faults that were in effect or had lately ended.

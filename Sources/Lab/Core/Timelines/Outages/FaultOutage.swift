@@ -49,7 +49,7 @@ package struct FaultOutage: Sendable, Hashable {
     package var writeOutage: Outage?
     /// The same for linearizable reads.
     package var readOutage: Outage?
-    /// The longest write outage with another cause that it may have prolonged, from its own start on.
+    /// The longest write outage with another cause that it may have prolonged, without the time before it.
     package var overlappingWriteOutage: Outage?
     /// The same for linearizable reads.
     package var overlappingReadOutage: Outage?

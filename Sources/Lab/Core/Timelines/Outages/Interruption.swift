@@ -1,6 +1,7 @@
 import Faults
 import Histories
 import LabEvents
+import TerminalText
 
 /// A time without a leader, or an outage.
 package protocol Interruption {
@@ -47,12 +48,37 @@ extension RunCourse {
             && self.lateness.isOverloaded(during: event.time, byAtLeast: History.canaryInterval)
     }
 
+    /// The part of an outage after the restore at a position, with the causes of that part.
+    func part(of outage: Outage, afterRestore position: Int) -> Outage {
+        var part = outage.suffix(
+            from: self.faults[position].window(until: self.duration).upperBound
+        )
+        let time = part.time
+        part.otherFaults = ([outage.fault].compactMap(\.self) + outage.otherFaults).filter {
+            $0 != position && self.faults[$0].window(until: self.duration).overlaps(time)
+        }
+        part.fault = position
+        return part
+    }
+
+    /// The part whose causes explain most of an outage's counted time: that after a restore, or the whole.
+    package func mainPart(of outage: Outage) -> Outage {
+        let restore = outage.otherFaults.last { self.faults[$0].isRestore }
+        guard let rest = restore.map({ self.part(of: outage, afterRestore: $0) }) else {
+            return outage
+        }
+        return 2 * rest.length > outage.length ? rest : outage
+    }
+
     /// A text about an outage, followed by a sentence that names the other faults during it, if any.
     package func namingOtherFaults(during outage: Outage?, after text: String) -> String {
-        guard let outage, let first = outage.otherFaults.first else { return text }
-        let count = outage.otherFaults.count
-        let more = count > 1 ? " and \(count - 1) more" : ""
-        return "\(text) It may have been prolonged by \(self.faults[first].title)\(more)."
+        let others = (outage?.otherFaults ?? []).map { self.faults[$0] }
+        guard let likeliest = others.last(where: { !$0.fault.isMild }) ?? others.last else {
+            return text
+        }
+        let more =
+            others.count > 1 ? ", or by \(Figures.quantity(others.count - 1, "other fault"))" : ""
+        return "\(text) The outage may have been prolonged by \(likeliest.title)\(more)."
     }
 
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.

@@ -46,8 +46,8 @@ final class OutageTable {
     func rows() -> [FaultOutage] {
         let course = self.course
         let elections = Dictionary(grouping: course.vacancies, by: \.fault)
-        let writes = Dictionary(grouping: course.writes.outages, by: \.fault)
-        let reads = Dictionary(grouping: course.reads.outages, by: \.fault)
+        let writes = self.outagesByFault(in: course.writes)
+        let reads = self.outagesByFault(in: course.reads)
         let overlaps = self.overlaps(outages: writes)
         return course.faults.enumerated().map { index, fault in
             var row = self.row(
@@ -82,21 +82,20 @@ final class OutageTable {
                 let start = fault.isRestore ? window.upperBound : .min
                 // No client saw the cluster after a restore that outlasted the load.
                 guard start < answers.load.upperBound else { return nil }
-                return own?.map { self.part(of: $0, from: start) }.longest
-                    ?? answers.noOutage(during: window)
+                let parts = own?.map {
+                    fault.isRestore ? course.part(of: $0, afterRestore: index) : $0
+                }
+                return parts?.longest ?? answers.noOutage(during: window)
             }
             row.writeOutage = longest(writes[index], course.writes)
             row.readOutage = longest(reads[index], course.reads)
             let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(window) }
-            let prolonged = overlapping.map { outages in
-                outages.filter { $0.otherFaults.contains(index) }
-                    .map { $0.suffix(from: window.lowerBound) }.max { $0.gap < $1.gap }
-            }
-            (row.overlappingWriteOutage, row.overlappingReadOutage) = (prolonged[0], prolonged[1])
             if fault.isRestore {
                 let downtimes = overlapping.map { $0.max { $0.gap < $1.gap } }
                 (row.writeDowntime, row.readDowntime) = (downtimes[0], downtimes[1])
             } else {
+                row.overlappingWriteOutage = self.overlappingOutage(of: index, in: course.writes)
+                row.overlappingReadOutage = self.overlappingOutage(of: index, in: course.reads)
                 // No history shows how long the cluster would have taken without the restore.
                 row.areOutagesCutShort = ([window] + overlapping.compactMap(\.last?.time))
                     .contains(where: course.majority.touchesRestore)
@@ -105,14 +104,24 @@ final class OutageTable {
         }
     }
 
-    /// The part of an outage from a time on, with the other faults that lasted into it.
-    private func part(of outage: Outage, from start: Int64) -> Outage {
-        var part = outage.suffix(from: start)
-        let time = part.time
-        part.otherFaults.removeAll {
-            !self.course.faults[$0].window(until: self.end).overlaps(time)
+    /// A restore also answers for the rest of an outage that began before it.
+    private func outagesByFault(in answers: Acknowledgements) -> [Int?: [Outage]] {
+        var outages = Dictionary(grouping: answers.outages, by: \.fault)
+        for (index, fault) in self.course.faults.enumerated() where fault.isRestore {
+            for outage in answers.outages.overlapping(fault.window(until: self.end))
+            where outage.fault != index {
+                outages[index, default: []].append(outage)
+            }
         }
-        return part
+        return outages
+    }
+
+    /// The longest outage with another cause that a fault may have prolonged, without the time before the fault.
+    private func overlappingOutage(of index: Int, in answers: Acknowledgements) -> Outage? {
+        let fault = self.course.faults[index]
+        let time = fault.onset..<max(fault.onset, fault.window(until: self.end).upperBound)
+        return answers.outages.overlapping(time).filter { $0.otherFaults.contains(index) }
+            .map { $0.suffix(from: fault.onset) }.max { $0.gap < $1.gap }
     }
 
     /// Whether a request failed during a fault, or one of its members was out of service.

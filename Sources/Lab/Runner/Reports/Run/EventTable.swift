@@ -156,12 +156,14 @@ struct EventTable {
         let isLate =
             !fault.fault.isInstant && outage.time.lowerBound > fault.start
             && onset >= fault.requestedEnd ?? .max
+        let isLongest = OutageWords(report: self.report).longerOutage(of: kind, in: row) == nil
         let part =
             2 * outage.withoutQuorum < outage.gap
             ? " for \(SpanText.rounded(outage.withoutQuorum))" : ""
         return [
             outage.withoutQuorum > 0 ? "quorum lost\(part)" : nil, isLate ? "after the heal" : nil,
-            count > 1 ? "longest of \(count)" : nil, OutageWords.unknownPart(of: outage),
+            count > 1 && isLongest ? "longest of \(count)" : nil,
+            OutageWords.unknownPart(of: outage),
         ].compactMap(\.self)
     }
 
@@ -182,7 +184,7 @@ struct EventTable {
 
     private func effect(_ row: FaultOutage) -> String {
         let failures = row.failedRequests.application
-        let cause = row.sharesFailures ? ", \(OutageWords.otherFault)" : ""
+        let cause = row.sharesFailures ? ", \(OutageWords.withAnotherFault)" : ""
         let workload = row.failedRequests.total
         let isOnlyCanary =
             failures.failed > 0 && workload.requests > 0 && workload.failed == 0
@@ -196,7 +198,7 @@ struct EventTable {
             let (figure, downtime) = row.figures(of: kind)
             guard let outage = downtime ?? figure, outage.gap > 0 else { continue }
             let ownNotes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
-            let notes = ownNotes + OutageWords.otherCauses(of: kind, in: row)
+            let notes = ownNotes + OutageWords(report: self.report).causeNotes(of: kind, in: row)
             let cause = notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))"
             return
                 "no \(name) for \(outage.isClosed ? "" : "over ")\(SpanText.rounded(outage.gap))\(cause)\(share)"

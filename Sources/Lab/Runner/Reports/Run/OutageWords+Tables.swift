@@ -6,8 +6,6 @@ import TerminalText
 import Timelines
 
 extension OutageWords {
-    private static let kinds = [OperationClass.write, .read]
-
     var section: Section? {
         let outages = self.report.clusterOutages
         let times = outages.flatMap { row in
@@ -62,8 +60,8 @@ extension OutageWords {
             lead:
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
                 + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
-                + "Any other fault during an outage may have prolonged it, so its row shows the outage too, "
-                + "without the time before that fault. "
+                + "A row also shows an outage that another cause began, without the time before the row's fault, "
+                + "if that fault may have prolonged it. "
                 + uncounted + "Recovery is the time from the end of the fault "
                 + "until writes are acknowledged and \(answerer) has answered a request."
                 + (hasCatchUps ? catchUp : ""),
@@ -96,27 +94,12 @@ extension OutageWords {
         let heads = [
             self.report.outageSubject, "New leader", "Write outage", "Read outage", "Recovery",
         ]
-        let rows = self.report.clusterOutages.flatMap { self.rows($0) + self.rowsOfOtherCauses($0) }
+        let rows = self.report.clusterOutages.flatMap { self.rows($0) + self.causeRows($0) }
         return Section(
             "outages",
             self.report.outageTitle,
             .table(Table(heads, texts: rows))
         )
-    }
-
-    /// The rows that say which outages have more than one possible cause.
-    private func rowsOfOtherCauses(_ row: FaultOutage) -> [[String]] {
-        guard !row.areOutagesCutShort else { return [] }
-        let isShared = [row.writeOutage, row.readOutage].map { $0?.otherFaults.isEmpty == false }
-        let others = Self.kinds.map(row.notableOverlap)
-        var rows: [[String]] = []
-        if isShared.contains(true) {
-            rows.append(["… \(Self.otherFault)", ""] + isShared.map { $0 ? "yes" : "-" } + [""])
-        }
-        if others.contains(where: { $0 != nil }) {
-            rows.append(["… \(Self.otherStart)", ""] + others.map(self.length) + [""])
-        }
-        return rows
     }
 
     /// One row, and a second with the time without a quorum or the outages after a restore.
@@ -170,7 +153,7 @@ extension OutageWords {
         return "plus " + self.span(Int64(whole) - counted)
     }
 
-    private func length(_ outage: Outage?) -> String {
+    func length(_ outage: Outage?) -> String {
         guard let outage else { return "-" }
         return outage.gap == 0 ? "none" : (outage.isClosed ? "" : "over ") + self.span(outage.gap)
     }

@@ -9,12 +9,8 @@ import Verdicts
 package struct OutageWords {
     /// Follows the length of an outage that outlasted the load.
     static let openMark = ", end not seen"
-    /// Stands for an election or an outage that overlaps a fault and is not attributed to it.
+    /// Stands for another's election during a fault, or for an outage that the fault cannot have prolonged.
     private static let otherCause = "other cause"
-    /// Marks an outage that a fault may have prolonged, in that fault's row.
-    static let otherStart = "begun by another cause"
-    /// Marks an outage that another fault may have prolonged.
-    static let otherFault = "with another fault"
 
     let report: RunReport
 
@@ -98,21 +94,11 @@ package struct OutageWords {
             // A restore always has a downtime.
             let length = downtime.gap == 0 ? "below the resolution" : Self.parts(of: downtime)[0]
             return [length, "\(Self.parts(of: outage)[0]) after it"]
-                + Self.otherCauses(of: kind, in: row)
+                + self.causeNotes(of: kind, in: row)
         }
         let all = self.report.judgement.course.acknowledgements(of: kind).outages
         if outage?.gap == 0, !all.overlapping(row.window).isEmpty { return [Self.otherCause] }
-        return Self.parts(of: outage) + Self.otherCauses(of: kind, in: row)
-    }
-
-    /// The notes on the causes that a row's outage shares.
-    static func otherCauses(of kind: OperationClass, in row: FaultOutage) -> [String] {
-        guard let outage = row.figures(of: kind).outage, outage.gap > 0 else { return [] }
-        guard outage.fault == row.fault else { return [Self.otherStart] }
-        let longer = row.notableOverlap(of: kind).map { other in
-            "also \(other.isClosed ? "" : "over ")\(SpanText.rounded(other.gap)) \(Self.otherStart)"
-        }
-        return [outage.otherFaults.isEmpty ? nil : Self.otherFault, longer].compactMap(\.self)
+        return Self.parts(of: outage) + self.causeNotes(of: kind, in: row)
     }
 
     static func parts(of outage: Outage?) -> [String] {
@@ -219,22 +205,14 @@ extension FaultOutage {
     ///
     /// A fault without an outage of its own has the one that it may have prolonged.
     package func figures(of kind: OperationClass) -> (outage: Outage?, downtime: Outage?) {
-        let (own, downtime) =
-            kind == .write
-            ? (self.writeOutage, self.writeDowntime) : (self.readOutage, self.readDowntime)
-        let hasOwn = own?.gap ?? 0 > 0
-        return (hasOwn ? own : self.notableOverlap(of: kind) ?? own, downtime)
+        let own = kind == .write ? self.writeOutage : self.readOutage
+        let downtime = kind == .write ? self.writeDowntime : self.readDowntime
+        if let own, own.gap > 0 { return (own, downtime) }
+        return (self.overlappingOutage(of: kind) ?? own, downtime)
     }
 
-    /// The outage that it may have prolonged, if that is longer than its own.
-    func notableOverlap(of kind: OperationClass) -> Outage? {
-        let (own, other) =
-            kind == .write
-            ? (self.writeOutage, self.overlappingWriteOutage)
-            : (self.readOutage, self.overlappingReadOutage)
-        let ownGap = own?.gap ?? 0
-        guard let other, other.gap > ownGap else { return nil }
-        return other
+    func overlappingOutage(of kind: OperationClass) -> Outage? {
+        kind == .write ? self.overlappingWriteOutage : self.overlappingReadOutage
     }
 }
 

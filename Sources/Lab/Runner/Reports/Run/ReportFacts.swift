@@ -31,11 +31,13 @@ enum ReportFacts {
             of: widest ?? course.writes.longestOutage(during: 0..<course.duration)
         )
         let isRestore = widest?.fault.map { course.faults[$0].isRestore } ?? false
+        let includesRestore = widest?.otherFaults.contains { course.faults[$0].isRestore } ?? false
+        let details = includesRestore ? "includes a restore" : outage.dropFirst().joined()
         facts.append(
             Fact(
                 name: "longest write outage",
                 value: outage[0],
-                note: isRestore ? "in a restore" : outage.dropFirst().joined()
+                note: isRestore ? "in a restore" : details
             )
         )
         if let figure = EndpointWords(report: report)?.figure {

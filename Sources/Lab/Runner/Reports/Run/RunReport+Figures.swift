@@ -84,7 +84,8 @@ extension RunReport {
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
             let others =
-                row.sharesFailures || row.includesOtherFailures ? ", \(OutageWords.otherFault)" : ""
+                row.sharesFailures || row.includesOtherFailures
+                ? ", \(OutageWords.withAnotherFault)" : ""
             periods.append(
                 ("during \(self.faults[row.fault].shortTitle)\(others)", row.failedRequests)
             )

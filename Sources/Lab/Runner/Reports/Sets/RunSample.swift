@@ -41,6 +41,8 @@ package struct FaultSample: Sendable, Codable {
     var healedFirst = false
     /// True if its write outage, or one during it, has more than one possible cause.
     var sharesWriteOutage: Bool?
+    /// True if another fault may have failed some of its requests.
+    var sharesFailedRequests: Bool?
     var failedRequestsAfter5s: RequestCount?
     var failedRequests: RequestCount?
     /// Those of an application with all endpoints; nil in the files of older versions.
@@ -344,6 +346,7 @@ private struct VerdictFile: Decodable {
         var writeOutage: Span?
         var otherFaultsInWriteOutage: [Int]?
         var overlappingWriteOutage: Span?
+        var sharesFailedRequests: Bool?
         var catchUp: Int64?
         var failedRequests: Failures?
         var harnessDelays: [String: Int64]?
@@ -361,6 +364,7 @@ private struct VerdictFile: Decodable {
         func sample(isBalanced: Bool) -> FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
             sample.harnessDelays = self.harnessDelays
+            sample.sharesFailedRequests = self.sharesFailedRequests
             sample.failedRequests = self.failedRequests?.clients
             sample.applicationRequests = self.failedRequests?.application
             let late = self.failedRequestsAfter5s

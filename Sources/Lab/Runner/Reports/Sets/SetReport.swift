@@ -266,12 +266,24 @@ package struct SetReport: SetResult {
         ]
         let older =
             "Some runs are from an older version, which measured times by other rules. Failed requests are the clients' share in all runs. tern report measures a run again."
-        let sharing = faults.filter { $0.sharesWriteOutage == true }.map(\.fault).distinct
-        let shared =
-            "Write outages had more than one possible cause under \(sharing.joined(separator: ", "))."
-            + " Each counts in full for the fault that began it, and for no other."
         return self.set.notes + (self.set.mixesVersions ? [older] : [])
-            + (sharing.isEmpty ? [] : [shared])
+            + Self.notes(onOverlapsOf: faults)
             + counts.filter { $0.value > 0 }.map { "\($0.key): \(Figures.count($0.value))." }
+    }
+
+    private static func notes(onOverlapsOf faults: [FaultSample]) -> [String] {
+        func names(with mark: (FaultSample) -> Bool?) -> String? {
+            let names = faults.filter { mark($0) == true }.map(\.fault).distinct
+            guard !names.isEmpty else { return nil }
+            return names.count > 6 ? "\(names.count) faults" : names.joined(separator: ", ")
+        }
+        let outages = names(with: \.sharesWriteOutage).map {
+            "Write outages had more than one possible cause under \($0)."
+                + " Each counts only for the fault that began it, if any."
+        }
+        let requests = names(with: \.sharesFailedRequests).map {
+            "The failed requests under \($0) can include those of another fault."
+        }
+        return [outages, requests].compactMap(\.self)
     }
 }

@@ -1,0 +1,59 @@
+import Histories
+import LabEvents
+import Faults
+import Timelines
+import Verdicts
+
+/// The notes on a row whose outage is not all that clients saw, or not the work of its fault alone.
+extension OutageWords {
+    static let kinds = [OperationClass.write, .read]
+    static let withAnotherFault = "with another fault"
+    private static let begunByAnotherCause = "begun by another cause"
+
+    func causeNotes(of kind: OperationClass, in row: FaultOutage) -> [String] {
+        let longer = self.longerOutage(of: kind, in: row).map { outage in
+            let reason =
+                outage.fault == row.fault
+                ? "with \(SpanText.rounded(outage.withoutQuorum)) without a quorum"
+                : Self.begunByAnotherCause
+            return "also \(self.length(outage)) \(reason)"
+        }
+        return [Self.mark(of: kind, in: row), longer].compactMap(\.self)
+    }
+
+    /// The same notes as rows of the terminal's table.
+    func causeRows(_ row: FaultOutage) -> [[String]] {
+        guard !row.areOutagesCutShort else { return [] }
+        let marks = Self.kinds.map { Self.mark(of: $0, in: row) }
+        var rows = marks.compactMap(\.self).distinct.map { mark in
+            ["… \(mark)", ""] + marks.map { $0 == mark ? "yes" : "-" } + [""]
+        }
+        let longer = Self.kinds.map { self.longerOutage(of: $0, in: row) }
+        if longer.contains(where: { $0 != nil }) {
+            rows.append(["… a longer outage", ""] + longer.map(self.length) + [""])
+        }
+        return rows
+    }
+
+    /// The longest gap beside the row's own, if it is longer.
+    ///
+    /// It has another cause, or it has less time with a quorum, by which a row chooses its own.
+    func longerOutage(of kind: OperationClass, in row: FaultOutage) -> Outage? {
+        let course = self.report.judgement.course
+        guard let shown = row.figures(of: kind).outage, !course.faults[row.fault].isRestore else {
+            return nil
+        }
+        let during = course.acknowledgements(of: kind).outages.overlapping(row.disruption)
+        let others = [row.overlappingOutage(of: kind)].compactMap(\.self)
+        return (during.filter { $0.fault == row.fault } + others).filter { $0.gap > shown.gap }
+            .max { $0.gap < $1.gap }
+    }
+
+    /// Nil unless the row's outage has more than one possible cause.
+    private static func mark(of kind: OperationClass, in row: FaultOutage) -> String? {
+        let figures = row.figures(of: kind)
+        guard let outage = figures.downtime ?? figures.outage, outage.gap > 0 else { return nil }
+        guard outage.fault == row.fault else { return Self.begunByAnotherCause }
+        return outage.otherFaults.isEmpty ? nil : Self.withAnotherFault
+    }
+}
