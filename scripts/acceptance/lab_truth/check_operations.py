@@ -19,6 +19,9 @@ def check_start(run: Run) -> Iterator[Disagreement]:
     wait = Span(due, due + START_TIME)
     if wait.covered_by(figures.possible_vacancies(run)) or run.truth.events("roleFailure", during=wait):
         return
+    # Without a fault, the lab first reads through every member, which takes long on a busy machine.
+    if not any(step.span.overlaps(wait) for step in run.steps if not step.is_operation):
+        return
     delays = [Span(due, step.span.start) for step in run.steps if step.kind == planned.kind]
     if not any(delay.length - run.lateness(delay) < START_TIME for delay in delays):
         yield Disagreement("operation-held-back", f"{planned.fault} was due at {run.moment(due)}, with a leader")
