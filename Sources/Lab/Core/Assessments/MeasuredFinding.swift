@@ -247,13 +247,13 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
         let outages = course.writes.outages
         if course.faults.count > 1, let longest = outages.longest, longest.length > 0,
-            case let main = course.mainPart(of: longest), let fault = main.fault
+            let fault = longest.fault
         {
             let scope = outages.contains { $0.withoutQuorum > 0 } ? " with an intact quorum" : ""
             let length = (longest.isClosed ? "" : "over ") + SpanText.rounded(longest.length)
             let text =
                 "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
-            all.append(Self(.longestOutage, course.namingOtherFaults(during: main, after: text)))
+            all.append(Self(.longestOutage, course.namingOtherFaults(during: longest, after: text)))
         }
         return all
     }

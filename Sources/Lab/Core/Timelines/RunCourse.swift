@@ -9,6 +9,8 @@ package struct RunCourse: Sendable {
     package var clock: LoadClock { self.history.clock }
     /// What became of each fault, by the time it was asked for.
     package let faults: [FaultRecord]
+    /// When each of them could keep the cluster from serving.
+    let effects: [Range<Int64>]
     /// When the last thing happened: nanoseconds since the run's start.
     package let duration: Int64
     package let timeline: RunTimeline
@@ -83,13 +85,17 @@ package struct RunCourse: Sendable {
         )
         self.setup = RecordedSetup(of: history)
         self.exits = UnplannedExit.all(in: history, faults: faults)
+        let failures = history.failureTimes
+        self.effects = faults.map {
+            timeline.effect(of: $0, failure: failures[$0.id], until: duration)
+        }
         let causes = Attribution(
             to: faults,
             timeline,
             self.setup,
             instances: program.instances,
             exits: self.exits,
-            failureTimes: history.failureTimes,
+            effects: self.effects,
             end: duration
         )
         let labelled = causes.attributed(losses, majority)

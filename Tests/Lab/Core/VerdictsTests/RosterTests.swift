@@ -299,7 +299,42 @@ extension Range<Int64> {
         #expect(course.outages[1].writeOutage?.gap == 2_001 * Run.millisecond)
         #expect(course.outages[1].writeOutage?.otherFaults == [])
         let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond).check(course)
-        #expect(result.detail.hasSuffix("The fault was restore backup.db → n1, n2, n3."))
+        let causes =
+            "It most likely began with kill n2 n3."
+            + " Most of its time with a quorum came after restore backup.db → n1, n2, n3."
+        #expect(result.detail.hasSuffix(causes), "\(result.detail)")
+    }
+
+    @Test mutating func `a failed operation explains nothing after its member runs again`() throws {
+        let upgrade = FaultRecord(
+            id: 9,
+            fault: try Fault(parsing: "upgrade n3 --store tern"),
+            resolved: ["n3"],
+            requestedStart: 1_000 * Run.millisecond,
+            probes: [ProbeResult(phase: .after, name: ProbeResult.undoName, passed: false)],
+            outcome: .notHealed
+        )
+        self.run.fault(upgrade, at: 2_000)
+        self.run.process("n3", ["stopping": 1_100, "exited": 1_200, "running": 6_500])
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 4_000..<7_000)
+        self.run.restore(at: 5_000)
+        self.run.leads("n2", 2, at: 6_800)
+        self.run.write(except: 4_000..<10_000, restoredAt: 5_000)
+        let course = self.run.course
+        #expect(course.writes.outages.map(\.otherFaults) == [[0]])
+        #expect(course.outages[1].writeOutage?.gap == 3_001 * Run.millisecond)
+        #expect(course.outages[1].writeOutage?.otherFaults == [])
+    }
+
+    @Test mutating func `an outage after a heal is cut short by a restore`() {
+        self.run.fault("pause n3", ["n3"], 1_000..<2_000)
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 4_000..<7_000)
+        self.run.restore(at: 5_000)
+        self.run.leads("n2", 2, at: 6_800)
+        self.run.write(except: 2_200..<9_000, restoredAt: 5_000)
+        let course = self.run.course
+        #expect(course.writes.outages.map(\.fault) == [0])
+        #expect(course.outages.map(\.areOutagesCutShort) == [true, false])
     }
 
     @Test mutating func `an exceeded limit names a fault that may have prolonged the outage`() {

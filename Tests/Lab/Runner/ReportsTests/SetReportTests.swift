@@ -261,6 +261,25 @@ import Verdicts
         #expect(
             OutageWords(report: report).gap(in: .write, of: report.outages[0]) == ["1.00 s", note]
         )
+        let terminal = report.terminalSections(isBrief: true).flatMap(\.terminalLines)
+        #expect(terminal.contains { $0.contains(/… a longer outage +5.00 s/) }, "\(terminal)")
+        #expect(!report.text(as: .markdown).contains("longest of 2"))
+    }
+
+    @Test func `a report keeps the first cause of an outage that includes a restore`() throws {
+        var run = AssessedRun()
+        try run.fault("pause n3", on: ["n3"], 1_000..<12_000)
+        try run.fault("restore backup.db", on: ["n1", "n2", "n3"], 2_000..<6_700)
+        let report = run.report(hang: 1_000..<12_000)
+        let markdown = report.text(as: .markdown)
+        #expect(markdown.contains("includes a restore"))
+        #expect(
+            markdown.contains(
+                "followed pause n3. Most of its time with a quorum came after restore"
+            ),
+            "\(markdown)"
+        )
+        #expect(report.text(as: .html).contains("row includes the time before it."))
     }
 
     @Test func `a set takes needless elections and the figures of Kubernetes from its runs`() throws

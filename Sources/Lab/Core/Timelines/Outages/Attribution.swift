@@ -31,8 +31,8 @@ struct Attribution {
     private let components: [String]
     /// In order of time.
     private let exits: [UnplannedExit]
-    /// When the lab gave up a fault or an operation, by its ID.
-    private let failureTimes: [Int: Int64]
+    /// See `RunCourse.effects`.
+    private let effects: [Range<Int64>]
 
     /// Faults on `instances`, the processes of the user's program, cause nothing in the cluster.
     ///
@@ -43,14 +43,14 @@ struct Attribution {
         _ setup: RecordedSetup,
         instances: [String],
         exits: [UnplannedExit],
-        failureTimes: [Int: Int64],
+        effects: [Range<Int64>],
         end: Int64
     ) {
         let controllers = setup.components.filter { !setup.apiRoutes.contains($0) }
         self.timeline = timeline
         self.components = setup.components
         self.exits = exits
-        self.failureTimes = failureTimes
+        self.effects = effects
         self.candidates = faults.enumerated().filter {
             !$1.touches(instances) && !$1.touchesOnly(controllers)
         }.map {
@@ -119,7 +119,7 @@ struct Attribution {
     /// No history shows how long an outage would have lasted without the other faults during it.
     private func noteOtherFaults(in outages: inout [Outage]) {
         for fault in self.candidates where !fault.record.wasIdle {
-            let window = fault.record.onset..<max(fault.record.onset, self.endOfEffect(of: fault))
+            let window = self.effects[fault.position]
             for index in outages.overlapping(window).indices {
                 let outage = outages[index]
                 // Both ends of an outage are known only to the canary's interval.
@@ -130,18 +130,6 @@ struct Attribution {
                 }
             }
         }
-    }
-
-    /// An operation that the lab gave up has no end, but its effect is over when its members run again.
-    private func endOfEffect(of fault: Candidate) -> Int64 {
-        guard fault.record.isOperation, let failure = self.failureTimes[fault.record.id] else {
-            return fault.time.upperBound
-        }
-        let absences = fault.record.hit.flatMap { member in
-            self.timeline.spans(of: member).drop { $0.time.upperBound <= failure }
-                .prefix { $0.state != .running }
-        }
-        return absences.map(\.time.upperBound).reduce(failure, max)
     }
 
     private func candidate(at position: Int) -> Candidate {

@@ -55,30 +55,32 @@ extension RunCourse {
         )
         let time = part.time
         part.otherFaults = ([outage.fault].compactMap(\.self) + outage.otherFaults).filter {
-            $0 != position && self.faults[$0].window(until: self.duration).overlaps(time)
+            $0 != position && self.effects[$0].overlaps(time)
         }
         part.fault = position
         return part
     }
 
-    /// The part whose causes explain most of an outage's counted time: that after a restore, or the whole.
-    package func mainPart(of outage: Outage) -> Outage {
-        let restore = outage.otherFaults.last { self.faults[$0].isRestore }
-        guard let rest = restore.map({ self.part(of: outage, afterRestore: $0) }) else {
-            return outage
-        }
-        return 2 * rest.length > outage.length ? rest : outage
-    }
-
-    /// A text about an outage, followed by a sentence that names the other faults during it, if any.
+    /// A text about an outage, followed by sentences that name the other faults during it, if any.
     package func namingOtherFaults(during outage: Outage?, after text: String) -> String {
-        let others = (outage?.otherFaults ?? []).map { self.faults[$0] }
-        guard let likeliest = others.last(where: { !$0.fault.isMild }) ?? others.last else {
-            return text
+        guard let outage else { return text }
+        var sentences = [text]
+        let restore = outage.otherFaults.last {
+            self.faults[$0].isRestore
+                && 2 * self.part(of: outage, afterRestore: $0).length > outage.length
         }
-        let more =
-            others.count > 1 ? ", or by \(Figures.quantity(others.count - 1, "other fault"))" : ""
-        return "\(text) The outage may have been prolonged by \(likeliest.title)\(more)."
+        if let restore {
+            sentences.append(
+                "Most of its time with a quorum came after \(self.faults[restore].title)."
+            )
+        }
+        let others = outage.otherFaults.filter { $0 != restore }.map { self.faults[$0] }
+        if let likeliest = others.last(where: { !$0.fault.isMild }) ?? others.last {
+            let rest = Figures.quantity(others.count - 1, "other fault")
+            let more = others.count > 1 ? ", or by \(rest)" : ""
+            sentences.append("The outage may have been prolonged by \(likeliest.title)\(more).")
+        }
+        return sentences.joined(separator: " ")
     }
 
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.

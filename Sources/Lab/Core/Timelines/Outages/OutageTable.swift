@@ -97,7 +97,9 @@ final class OutageTable {
                 row.overlappingWriteOutage = self.overlappingOutage(of: index, in: course.writes)
                 row.overlappingReadOutage = self.overlappingOutage(of: index, in: course.reads)
                 // No history shows how long the cluster would have taken without the restore.
-                row.areOutagesCutShort = ([window] + overlapping.compactMap(\.last?.time))
+                let own = [row.writeOutage, row.readOutage].compactMap(\.self)
+                let outages = own.filter { $0.gap > 0 } + overlapping.compactMap(\.last)
+                row.areOutagesCutShort = ([window] + outages.map(\.time))
                     .contains(where: course.majority.touchesRestore)
             }
             return row
@@ -118,10 +120,9 @@ final class OutageTable {
 
     /// The longest outage with another cause that a fault may have prolonged, without the time before the fault.
     private func overlappingOutage(of index: Int, in answers: Acknowledgements) -> Outage? {
-        let fault = self.course.faults[index]
-        let time = fault.onset..<max(fault.onset, fault.window(until: self.end).upperBound)
+        let time = self.course.effects[index]
         return answers.outages.overlapping(time).filter { $0.otherFaults.contains(index) }
-            .map { $0.suffix(from: fault.onset) }.max { $0.gap < $1.gap }
+            .map { $0.suffix(from: time.lowerBound) }.max { $0.gap < $1.gap }
     }
 
     /// Whether a request failed during a fault, or one of its members was out of service.

@@ -148,10 +148,10 @@ package struct TimeLimit: Checker {
             event.lowerEnd != nil
             ? ", of which \(Self.rounded(event.unknownLength)) is unknown" : ""
         let noun = (event as? Election).map { $0.isSameTerm ? "time without a leader" : "election" }
-        let outage = (event as? Outage).map(course.mainPart)
+        let outage = event as? Outage
         let hasOtherFaults = outage?.otherFaults.isEmpty == false
         let lead = hasOtherFaults ? "It most likely began with" : "The fault was"
-        let cause = (outage?.fault ?? event.fault).map { "\(lead) \(course.faults[$0].title)." }
+        let cause = event.fault.map { "\(lead) \(course.faults[$0].title)." }
         let unexplained = "No fault of the lab explains \(hasOtherFaults ? "its start" : "it")."
         let causes = course.namingOtherFaults(during: outage, after: cause ?? unexplained)
         return

@@ -48,6 +48,8 @@ extension OutageWords {
             + ["Write outage", "Read outage", "Recovery"] + lastHeads
         let uncounted =
             self.report.timeline.hasQuorums ? "Time without a quorum counts against no limit. " : ""
+        let hasRestore = self.report.faults.contains(where: \.isRestore)
+        let restore = hasRestore ? "Only a restore's row includes the time before it. " : ""
         let answerer =
             self.report.history.hasEtcdAPI
             ? "every affected member" : "the client of every affected member"
@@ -62,7 +64,7 @@ extension OutageWords {
                 + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
                 + "A row also shows an outage that another cause began, without the time before the row's fault, "
                 + "if that fault may have prolonged it. "
-                + uncounted + "Recovery is the time from the end of the fault "
+                + restore + uncounted + "Recovery is the time from the end of the fault "
                 + "until writes are acknowledged and \(answerer) has answered a request."
                 + (hasCatchUps ? catchUp : ""),
             .table(Table(heads: heads, rows: rows)),

@@ -279,7 +279,7 @@ package struct SetReport: SetResult {
         }
         let outages = names(with: \.sharesWriteOutage).map {
             "Write outages had more than one possible cause under \($0)."
-                + " Each counts only for the fault that began it, if any."
+                + " Their time counts for one fault at most."
         }
         let requests = names(with: \.sharesFailedRequests).map {
             "The failed requests under \($0) can include those of another fault."
