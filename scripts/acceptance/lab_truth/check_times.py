@@ -45,6 +45,11 @@ def check_outages_of_steps(run: Run) -> Iterator[Disagreement]:
         if not step.report["tookEffect"] or step.report["requested"].get("to") is None or step.instances:
             continue
         own = [entry for entry in run.verdict["writeOutages"] or [] if entry["fault"] == step.report["id"]]
+        in_row = (step.report["writeOutage"] or {"length": 0})["length"] / 1e9
+        listed = max((entry["length"] / 1e9 for entry in own), default=0)
+        if in_row != listed:
+            yield Disagreement("step-has-wrong-outage", f"the longest write outage of {step.report['fault']} is "
+                               f"listed as {listed:.2f} s, and its row has {in_row:.2f} s")
         shown = [*own, step.report.get("overlappingWriteOutage")]
         longest = max((entry["gap"]["length"] / 1e9 for entry in shown if entry), default=0)
         start = step.span.start if step.is_operation else run.span(step.report["effective"]).start
