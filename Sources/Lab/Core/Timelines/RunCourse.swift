@@ -95,8 +95,7 @@ package struct RunCourse: Sendable {
             self.setup,
             instances: program.instances,
             exits: self.exits,
-            effects: self.effects,
-            end: duration
+            effects: self.effects
         )
         let labelled = causes.attributed(losses, majority)
         // Without an election, a time below the resolution is no evidence that the leader was lost.

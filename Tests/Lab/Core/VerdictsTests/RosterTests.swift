@@ -305,7 +305,7 @@ extension Range<Int64> {
         #expect(result.detail.hasSuffix(causes), "\(result.detail)")
     }
 
-    @Test mutating func `a failed operation explains nothing after its member runs again`() throws {
+    @Test mutating func `a failed operation is over when its member runs again`() throws {
         let upgrade = FaultRecord(
             id: 9,
             fault: try Fault(parsing: "upgrade n3 --store tern"),
@@ -319,9 +319,10 @@ extension Range<Int64> {
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 4_000..<7_000)
         self.run.restore(at: 5_000)
         self.run.leads("n2", 2, at: 6_800)
-        self.run.write(except: 4_000..<10_000, restoredAt: 5_000)
+        self.run.write(except: 4_000..<10_000, 12_000..<14_000, restoredAt: 5_000)
         let course = self.run.course
-        #expect(course.writes.outages.map(\.otherFaults) == [[0]])
+        #expect(course.writes.outages.map(\.fault) == [1, nil])
+        #expect(course.writes.outages.map(\.otherFaults) == [[0], []])
         #expect(course.outages[1].writeOutage?.gap == 3_001 * Run.millisecond)
         #expect(course.outages[1].writeOutage?.otherFaults == [])
     }
@@ -335,6 +336,40 @@ extension Range<Int64> {
         let course = self.run.course
         #expect(course.writes.outages.map(\.fault) == [0])
         #expect(course.outages.map(\.areOutagesCutShort) == [true, false])
+    }
+
+    @Test(arguments: [(9_000, false), (7_500, true), (8_000, true)] as [(Int64, Bool)])
+    mutating func `the outage after a restore is cut short if it lasts until the next one`(
+        start: Int64,
+        isCutShort: Bool
+    ) {
+        for request: Int64 in [4_000, 9_000] {
+            self.run.fault("restore backup.db", ["n1", "n2", "n3"], request..<request + 3_000)
+            self.run.restore(at: request + 1_000)
+            self.run.leads("n2", 2, at: request + 2_800)
+        }
+        self.run.write(except: 4_000..<7_500, start..<15_000, restoredAt: 5_000)
+        let rows = self.run.course.outages
+        #expect(rows.map(\.areOutagesCutShort) == [isCutShort, false])
+        #expect(rows[1].writeOutage?.gap == 3_001 * Run.millisecond)
+    }
+
+    @Test mutating func `a failed restore does not get the downtime of the next one`() throws {
+        let failed = FaultRecord(
+            id: 9,
+            fault: try Fault(parsing: "restore backup.db"),
+            resolved: ["n1", "n2", "n3"],
+            requestedStart: 4_000 * Run.millisecond,
+            probes: [ProbeResult(phase: .after, name: ProbeResult.undoName, passed: false)],
+            outcome: .notHealed
+        )
+        self.run.fault(failed, at: 5_000)
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 9_000..<12_000)
+        self.run.restore(at: 10_000)
+        self.run.leads("n2", 2, at: 11_800)
+        self.run.write(except: 4_000..<6_500, 9_000..<15_000, restoredAt: 10_000)
+        let downtimes = self.run.course.outages.map { $0.writeDowntime?.gap }
+        #expect(downtimes == [2_501 * Run.millisecond, 6_001 * Run.millisecond])
     }
 
     @Test mutating func `an exceeded limit names a fault that may have prolonged the outage`() {

@@ -37,11 +37,22 @@ import Verdicts
         return history
     }
 
-    @Test func `a run with only a restore has a table of operations`() {
+    /// The terminal's lines for a run with restores at these seconds, and no write from 1.51 s to 8.03 s.
+    private func lines(restoring seconds: Range<Int64>...) throws -> [String] {
         var history = self.history
-        history.events[2].fields = history.events[2].fields.map {
-            let restore = "restore a.db --bump-revision 9 --mark-compacted"
-            return LabEvent.Field($0.name, $0.name == "fault" ? restore : $0.value)
+        history.events.removeLast(3)
+        for (index, time) in seconds.enumerated() {
+            let end = time.upperBound * 1_000_000_000
+            let record = FaultRecord(
+                id: index + 1,
+                fault: try Fault(parsing: "restore a.db --bump-revision 9 --mark-compacted"),
+                resolved: ["n1"],
+                requestedStart: time.lowerBound * 1_000_000_000,
+                requestedEnd: end,
+                effectiveStart: end,
+                effectiveEnd: end
+            )
+            history.events.append(FaultStateEvent(record, origin: 0).event(at: end))
         }
         let key = history.symbols.intern("a")
         let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
@@ -53,15 +64,23 @@ import Verdicts
         }
         let report = RunReport(Judgement(of: history, held: .unspoken), details: RunDetails())
         let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
-        let lines = text.split(separator: "\n").map {
-            $0.split(separator: " ").joined(separator: " ")
-        }
-        #expect(!text.contains("No fault"), "\(text)")
+        return text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
+    }
+
+    @Test func `a run with only a restore has a table of operations`() throws {
+        let lines = try self.lines(restoring: 1..<8)
+        #expect(!lines.contains { $0.contains("No fault") }, "\(lines)")
         for start in [
             "OPERATION NEW", "restore a.db new cluster 6.52 s ", "… after the restore 30.0 ms ",
         ] {
-            #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
+            #expect(lines.contains { $0.hasPrefix(start) }, "\(lines)")
         }
+    }
+
+    @Test func `of two restores in one outage, only the second has figures`() throws {
+        let lines = try self.lines(restoring: 1..<4, 5..<8)
+        #expect(lines.count { $0.contains("new cluster not measurable") } == 1, "\(lines)")
+        #expect(lines.count { $0.hasPrefix("… after the restore") } == 1, "\(lines)")
     }
 
     @Test func `the terminal says verdict, outages, report and the command`() {

@@ -43,8 +43,7 @@ struct Attribution {
         _ setup: RecordedSetup,
         instances: [String],
         exits: [UnplannedExit],
-        effects: [Range<Int64>],
-        end: Int64
+        effects: [Range<Int64>]
     ) {
         let controllers = setup.components.filter { !setup.apiRoutes.contains($0) }
         self.timeline = timeline
@@ -54,7 +53,7 @@ struct Attribution {
         self.candidates = faults.enumerated().filter {
             !$1.touches(instances) && !$1.touchesOnly(controllers)
         }.map {
-            let stop = max($1.requestedStart, $1.window(until: end).upperBound)
+            let stop = max($1.requestedStart, effects[$0].upperBound)
             return Candidate(position: $0, record: $1, time: $1.requestedStart...stop)
         }
     }

@@ -60,6 +60,8 @@ package struct FaultOutage: Sendable, Hashable {
     /// The same for linearizable reads.
     package var readDowntime: Outage?
     /// Whether a restore overlaps the fault or its outages, so that those are only lower bounds.
+    ///
+    /// In the row of a restore, only a later restore counts.
     package var areOutagesCutShort = false
     /// The time from the fault's end until the cluster was itself again.
     ///

@@ -89,15 +89,19 @@ final class OutageTable {
             }
             row.writeOutage = longest(writes[index], course.writes)
             row.readOutage = longest(reads[index], course.reads)
-            let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(window) }
+            let time = fault.isRestore ? course.effects[index] : window
+            let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(time) }
+            let own = [row.writeOutage, row.readOutage].compactMap(\.self)
             if fault.isRestore {
                 let downtimes = overlapping.map { $0.max { $0.gap < $1.gap } }
                 (row.writeDowntime, row.readDowntime) = (downtimes[0], downtimes[1])
+                // Of two restores in one outage, only the last shows when the service resumes.
+                row.areOutagesCutShort = (own + overlapping.joined()).flatMap(\.otherFaults)
+                    .contains { $0 > index && course.faults[$0].isRestore }
             } else {
                 row.overlappingWriteOutage = self.overlappingOutage(of: index, in: course.writes)
                 row.overlappingReadOutage = self.overlappingOutage(of: index, in: course.reads)
                 // No history shows how long the cluster would have taken without the restore.
-                let own = [row.writeOutage, row.readOutage].compactMap(\.self)
                 let outages = own.filter { $0.gap > 0 } + overlapping.compactMap(\.last)
                 row.areOutagesCutShort = ([window] + outages.map(\.time))
                     .contains(where: course.majority.touchesRestore)
@@ -110,7 +114,7 @@ final class OutageTable {
     private func outagesByFault(in answers: Acknowledgements) -> [Int?: [Outage]] {
         var outages = Dictionary(grouping: answers.outages, by: \.fault)
         for (index, fault) in self.course.faults.enumerated() where fault.isRestore {
-            for outage in answers.outages.overlapping(fault.window(until: self.end))
+            for outage in answers.outages.overlapping(self.course.effects[index])
             where outage.fault != index {
                 outages[index, default: []].append(outage)
             }

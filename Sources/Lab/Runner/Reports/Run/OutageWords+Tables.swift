@@ -118,6 +118,7 @@ extension OutageWords {
             title: title,
             figures: gaps + [row.recovery.map(OutageWords.time) ?? "-"]
         )
+        guard !row.areOutagesCutShort else { return first }
         let outages = Self.kinds.map { row.figures(of: $0).outage }
         if fault.isRestore {
             return first + [["… after the restore", ""] + outages.map(self.length) + [""]]
@@ -130,7 +131,7 @@ extension OutageWords {
             return first + [["… for some keys only", ""] + parts + [""]]
         }
         let parts = outages.map { $0?.withoutQuorum ?? 0 }
-        guard !row.areOutagesCutShort, parts != [0, 0] else { return first }
+        guard parts != [0, 0] else { return first }
         return first + [
             ["… without a quorum", self.uncounted(row)]
                 + parts.map { $0 == 0 ? "none" : self.span($0) } + [""]
