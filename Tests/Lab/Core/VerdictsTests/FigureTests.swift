@@ -295,6 +295,26 @@ private typealias Run = TimedRun
         #expect(run.course.writes.outages.map(\.fault) == [0, nil])
     }
 
+    @Test(arguments: ["kill @all", "pause @all", "power-loss @all"])
+    func `a fault that stops all members explains an outage without a known leader`(
+        fault: String
+    ) throws {
+        var run = Run { time, _ in (4_000..<6_500).contains(time) ? .timeout : .write(term: 0) }
+        run.history.events = []
+        try run.fault("pause n3", ["n3"], 2_000..<4_000)
+        try run.fault(fault, ["n1", "n2", "n3"], 4_050..<6_000)
+        #expect(run.course.writes.outages.map(\.fault) == [1])
+    }
+
+    @Test func `a fault counts failed requests until an outage with another cause ends`() throws {
+        var run = Run { time, _ in (1_000..<9_000).contains(time) ? .timeout : .write() }
+        try run.fault("kill n1", ["n1"], 1_000..<2_000)
+        try run.fault("kill n2", ["n2"], 3_000..<4_000)
+        try run.fault("pause n3", ["n3"], 8_000..<8_500)
+        // One request every 20 ms, from its start until the next fault.
+        #expect(run.course.outages[1].failedRequests.total.failed == 250)
+    }
+
     @Test func `requests that hang until the end of the load fail their share`() throws {
         var run = Run { time, _ in time < 15_000 ? .write() : .unsent }
         run.history.header = [.init("clientTimeout", "5000000000")]

@@ -207,8 +207,9 @@ struct Attribution {
     private func ground(of fault: Candidate, _ onset: ClosedRange<Int64>, leader: String) -> Ground
     {
         let record = fault.record
-        let hitsLeader =
-            fault.time.overlaps(onset) && (record.hit.contains(leader) || record.isLeaderTransfer)
+        let isInEffect = fault.time.overlaps(onset)
+        if isInEffect, self.stopsAllVoters(record) { return .stopsLeader }
+        let hitsLeader = isInEffect && (record.hit.contains(leader) || record.isLeaderTransfer)
         if hitsLeader {
             if record.isOperation { return .operatesOnLeader }
             let voters = self.timeline.voters(at: record.start)
@@ -224,6 +225,13 @@ struct Attribution {
             return .hasJustEnded
         }
         return hitsLeader && !fault.isMild ? .impairsLeader : .isNear
+    }
+
+    /// Such a fault stops the leader, even if the lab does not know which member that is.
+    private func stopsAllVoters(_ record: FaultRecord) -> Bool {
+        guard record.fault.process != nil || record.fault.keepsDown else { return false }
+        let voters = self.timeline.voters(at: record.start)
+        return !voters.isEmpty && voters.allSatisfy(record.hit.contains)
     }
 }
 

@@ -148,9 +148,9 @@ final class OutageTable {
         where !fault.touches(self.course.program.instances) {
             // A fault also fails the requests that are open when it begins, and those until the recovery.
             let window = fault.window(until: self.end)
-            let recovery = self.recovery(of: fault, before: self.reachEnd(of: window)) ?? 0
-            let end = outages[index, default: []].map(\.time.upperBound)
-                .reduce(max(fault.requestedStart, window.upperBound + recovery), max)
+            let recovery = self.recovery(of: fault, before: self.reachEnd(of: window))
+            let back = self.returnOfService(after: window, recovery, outages[index] ?? [])
+            let end = max(fault.requestedStart, back)
             let time =
                 (fault.requestedStart - History.canaryInterval)..<(end + History.canaryInterval)
             active.removeAll { $0.time.upperBound <= time.lowerBound }
@@ -188,7 +188,7 @@ final class OutageTable {
             }
         let late = window.lowerBound + 5_000_000_000
         let recovery = self.recovery(of: fault, before: reach)
-        let back = outages.map(\.time.upperBound).reduce(window.upperBound + (recovery ?? 0), max)
+        let back = self.returnOfService(after: window, recovery, outages)
         let end = self.endOfFailures(in: window.upperBound..<min(back, reach))
         let disruption = min(fault.requestedStart, window.lowerBound)..<end
         return FaultOutage(
@@ -206,6 +206,17 @@ final class OutageTable {
             lateFailedRequests: late < window.upperBound
                 ? self.requests.failures(calledIn: late..<window.upperBound, less: others) : nil
         )
+    }
+
+    /// The end of a fault's recovery, of its own write outages, and of any that outlasts the fault.
+    private func returnOfService(
+        after window: Range<Int64>,
+        _ recovery: Int64?,
+        _ own: [Outage]
+    ) -> Int64 {
+        let healed = window.upperBound
+        let outages = own + self.course.writes.outages.overlapping(healed..<healed + 1)
+        return outages.map(\.time.upperBound).reduce(healed + (recovery ?? 0), max)
     }
 
     /// The moment after the last failed call in a period, or the period's start.
