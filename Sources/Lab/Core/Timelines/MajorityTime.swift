@@ -1,4 +1,3 @@
-import Faults
 package import Histories
 import LabEvents
 
@@ -15,11 +14,10 @@ package struct MajorityTime: Sendable {
     init(
         _ states: ClusterStates,
         _ timeline: RunTimeline,
-        faults: [FaultRecord],
+        restores requested: [Range<Int64>],
         until end: Int64
     ) {
         let run = 0..<max(0, end)
-        let requested = faults.filter(\.isRestore).map { $0.window(until: end) }
         // Without a fault record, a restore lasts for as long as any member is not ready.
         let unready = timeline.members.flatMap(\.spans).filter { $0.state != .running }
             .map(\.time).merged

@@ -62,7 +62,12 @@ package struct RunCourse: Sendable {
         let duration = Self.duration(history)
         var timeline = RunTimeline(of: history, until: duration)
         let states = ClusterStates(timeline, faults: faults)
-        let majority = MajorityTime(states, timeline, faults: faults, until: duration)
+        let failures = history.failureTimes
+        let effects = faults.map {
+            timeline.effect(of: $0, failure: failures[$0.id], until: duration)
+        }
+        let restores = zip(faults, effects).filter { fault, _ in fault.isRestore }.map(\.1)
+        let majority = MajorityTime(states, timeline, restores: restores, until: duration)
         let requests = LoadRequests(of: history, timeline, until: duration)
         let leaderships: any LeaderEvidence =
             if history.hasEtcdAPI {
@@ -85,17 +90,14 @@ package struct RunCourse: Sendable {
         )
         self.setup = RecordedSetup(of: history)
         self.exits = UnplannedExit.all(in: history, faults: faults)
-        let failures = history.failureTimes
-        self.effects = faults.map {
-            timeline.effect(of: $0, failure: failures[$0.id], until: duration)
-        }
+        self.effects = effects
         let causes = Attribution(
             to: faults,
             timeline,
             self.setup,
             instances: program.instances,
             exits: self.exits,
-            effects: self.effects
+            effects: effects
         )
         let labelled = causes.attributed(losses, majority)
         // Without an election, a time below the resolution is no evidence that the leader was lost.

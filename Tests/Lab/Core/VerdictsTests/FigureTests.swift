@@ -295,15 +295,17 @@ private typealias Run = TimedRun
         #expect(run.course.writes.outages.map(\.fault) == [0, nil])
     }
 
-    @Test(arguments: ["kill @all", "pause @all", "power-loss @all"])
+    @Test(arguments: ["kill @all", "pause @all", "power-loss @all"], [Int64(50), 200])
     func `a fault that stops all members explains an outage without a known leader`(
-        fault: String
+        fault: String,
+        lag: Int64
     ) throws {
         var run = Run { time, _ in (4_000..<6_500).contains(time) ? .timeout : .write(term: 0) }
         run.history.events = []
-        try run.fault("pause n3", ["n3"], 2_000..<4_000)
-        try run.fault(fault, ["n1", "n2", "n3"], 4_050..<6_000)
-        #expect(run.course.writes.outages.map(\.fault) == [1])
+        try run.fault("empty-disk n3", ["n3"], 2_000..<4_000)
+        try run.fault(fault, ["n1", "n2", "n3"], 4_000 + lag..<6_000)
+        // After more than the resolution, the outage had begun without it.
+        #expect(run.course.writes.outages.map(\.fault) == [lag < 100 ? 1 : 0])
     }
 
     @Test func `a fault counts failed requests until an outage with another cause ends`() throws {
@@ -313,6 +315,16 @@ private typealias Run = TimedRun
         try run.fault("pause n3", ["n3"], 8_000..<8_500)
         // One request every 20 ms, from its start until the next fault.
         #expect(run.course.outages[1].failedRequests.total.failed == 250)
+    }
+
+    @Test func `a fault takes from a milder one only the failures that it counts`() throws {
+        var run = Run { time, _ in (2_000..<15_000).contains(time) ? .timeout : .write() }
+        try run.fault("slow-cpu n1 50%", ["n1"], 1_000..<19_000)
+        try run.fault("pause n3", ["n3"], 3_000..<3_500)
+        try run.fault("slow-cpu n2 50%", ["n2"], 5_000..<6_000)
+        let application = run.course.outages[0].failedRequests.application
+        // The pause takes 2.9 s to 5.1 s. The first row keeps 10.8 s of failures in 15.8 s.
+        #expect(abs(application.share - 10.8 / 15.8) < 0.03)
     }
 
     @Test func `requests that hang until the end of the load fail their share`() throws {

@@ -354,7 +354,8 @@ extension Range<Int64> {
         #expect(rows[1].writeOutage?.gap == 3_001 * Run.millisecond)
     }
 
-    @Test mutating func `a failed restore does not get the downtime of the next one`() throws {
+    /// A restore that is requested at 4 s and given up at 5 s, with all members running.
+    private mutating func failRestore() throws {
         let failed = FaultRecord(
             id: 9,
             fault: try Fault(parsing: "restore backup.db"),
@@ -364,6 +365,21 @@ extension Range<Int64> {
             outcome: .notHealed
         )
         self.run.fault(failed, at: 5_000)
+    }
+
+    @Test mutating func `a failed restore does not excuse a later outage`() throws {
+        try self.failRestore()
+        self.run.fault("pause n3", ["n3"], 9_000..<12_000)
+        self.run.write(except: 9_000..<12_000)
+        let course = self.run.course
+        let limit = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond)
+        #expect(limit.check(course).status == .violated)
+        #expect(course.outages.map(\.failedRequests.total.failed) == [0, 30])
+        #expect(course.outages.map(\.areOutagesCutShort) == [false, false])
+    }
+
+    @Test mutating func `a failed restore does not get the downtime of the next one`() throws {
+        try self.failRestore()
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 9_000..<12_000)
         self.run.restore(at: 10_000)
         self.run.leads("n2", 2, at: 11_800)

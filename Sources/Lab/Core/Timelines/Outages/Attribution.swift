@@ -208,7 +208,8 @@ struct Attribution {
     {
         let record = fault.record
         let isInEffect = fault.time.overlaps(onset)
-        if isInEffect, self.stopsAllVoters(record) { return .stopsLeader }
+        let isAtStart = fault.time.lowerBound <= onset.lowerBound + History.canaryInterval
+        if isInEffect, isAtStart, self.stopsAllVoters(record) { return .stopsLeader }
         let hitsLeader = isInEffect && (record.hit.contains(leader) || record.isLeaderTransfer)
         if hitsLeader {
             if record.isOperation { return .operatesOnLeader }
@@ -229,7 +230,8 @@ struct Attribution {
 
     /// Such a fault stops the leader, even if the lab does not know which member that is.
     private func stopsAllVoters(_ record: FaultRecord) -> Bool {
-        guard record.fault.process != nil || record.fault.keepsDown else { return false }
+        let stopsProcesses = record.fault.process != nil || record.fault.keepsDown
+        guard stopsProcesses, !record.wasIdle else { return false }
         let voters = self.timeline.voters(at: record.start)
         return !voters.isEmpty && voters.allSatisfy(record.hit.contains)
     }

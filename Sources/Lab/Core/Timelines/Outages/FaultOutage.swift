@@ -33,7 +33,7 @@ package struct FaultOutage: Sendable, Hashable {
 
     /// The fault's position in `RunCourse.faults`.
     package var fault: Int
-    /// The time it is held responsible for, `FaultRecord.window`.
+    /// The time it is held responsible for: `FaultRecord.window`, or the effect of a failed operation.
     package var window: Range<Int64>
     /// The time of `failedRequests`: from the request of the fault until the service is back, or the next fault.
     package var disruption: Range<Int64>
@@ -82,7 +82,7 @@ package struct FaultOutage: Sendable, Hashable {
     /// The errors of operations called from one client timeout before the window
     /// to its end, most frequent first.
     package var errors: [ErrorCount]
-    /// The requests that were sent between its request and its end.
+    /// The requests that were sent during `disruption`.
     package var failedRequests: FailedRequests
     /// Those sent more than 5 s after it took effect; nil if it ended earlier.
     package var lateFailedRequests: FailedRequests?

@@ -50,9 +50,7 @@ extension RunCourse {
 
     /// The part of an outage after the restore at a position, with the causes of that part.
     func part(of outage: Outage, afterRestore position: Int) -> Outage {
-        var part = outage.suffix(
-            from: self.faults[position].window(until: self.duration).upperBound
-        )
+        var part = outage.suffix(from: self.effects[position].upperBound)
         let time = part.time
         part.otherFaults = ([outage.fault].compactMap(\.self) + outage.otherFaults).filter {
             $0 != position && self.effects[$0].overlaps(time)

@@ -89,8 +89,7 @@ final class OutageTable {
             }
             row.writeOutage = longest(writes[index], course.writes)
             row.readOutage = longest(reads[index], course.reads)
-            let time = fault.isRestore ? course.effects[index] : window
-            let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(time) }
+            let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(window) }
             let own = [row.writeOutage, row.readOutage].compactMap(\.self)
             if fault.isRestore {
                 let downtimes = overlapping.map { $0.max { $0.gap < $1.gap } }
@@ -114,7 +113,7 @@ final class OutageTable {
     private func outagesByFault(in answers: Acknowledgements) -> [Int?: [Outage]] {
         var outages = Dictionary(grouping: answers.outages, by: \.fault)
         for (index, fault) in self.course.faults.enumerated() where fault.isRestore {
-            for outage in answers.outages.overlapping(self.course.effects[index])
+            for outage in answers.outages.overlapping(self.window(of: index))
             where outage.fault != index {
                 outages[index, default: []].append(outage)
             }
@@ -147,16 +146,19 @@ final class OutageTable {
         for (index, fault) in faults.enumerated()
         where !fault.touches(self.course.program.instances) {
             // A fault also fails the requests that are open when it begins, and those until the recovery.
-            let window = fault.window(until: self.end)
-            let recovery = self.recovery(of: fault, before: self.reachEnd(of: window))
-            let back = self.returnOfService(after: window, recovery, outages[index] ?? [])
+            let window = self.window(of: index)
+            let back = self.returnOfService(
+                after: window,
+                recovery: self.recovery(of: fault, before: self.reachEnd(of: window)),
+                outages: outages[index] ?? []
+            )
             let end = max(fault.requestedStart, back)
             let time =
                 (fault.requestedStart - History.canaryInterval)..<(end + History.canaryInterval)
             active.removeAll { $0.time.upperBound <= time.lowerBound }
             for earlier in active {
                 let other = faults[earlier.index]
-                let isConcurrent = other.window(until: self.end).upperBound > fault.requestedStart
+                let isConcurrent = self.window(of: earlier.index).upperBound > fault.requestedStart
                 if fault.fault.isMild, !other.fault.isMild {
                     overlaps[index].lost.append(earlier.time)
                 } else if isConcurrent, other.fault.isMild == fault.fault.isMild {
@@ -179,7 +181,7 @@ final class OutageTable {
         others: [Range<Int64>]
     ) -> FaultOutage {
         let fault = self.course.faults[index]
-        let window = fault.window(until: self.end)
+        let window = self.window(of: index)
         let reach = self.reachEnd(of: window)
         let worst =
             elections.first { $0.newLeader == nil }
@@ -188,14 +190,14 @@ final class OutageTable {
             }
         let late = window.lowerBound + 5_000_000_000
         let recovery = self.recovery(of: fault, before: reach)
-        let back = self.returnOfService(after: window, recovery, outages)
+        let back = self.returnOfService(after: window, recovery: recovery, outages: outages)
         let end = self.endOfFailures(in: window.upperBound..<min(back, reach))
         let disruption = min(fault.requestedStart, window.lowerBound)..<end
         return FaultOutage(
             fault: index,
             window: window,
             disruption: disruption,
-            leadership: self.leadership(under: fault, worst),
+            leadership: self.leadership(under: fault, during: window, worst),
             vacancy: worst,
             recovery: recovery,
             catchUp: self.course.catchUps.time(after: fault, reach: reach),
@@ -208,15 +210,24 @@ final class OutageTable {
         )
     }
 
-    /// The end of a fault's recovery, of its own write outages, and of any that outlasts the fault.
+    /// A fault's `window`, except that a failed operation ends when its members run again.
+    private func window(of index: Int) -> Range<Int64> {
+        let fault = self.course.faults[index]
+        return fault.isOperation ? self.course.effects[index] : fault.window(until: self.end)
+    }
+
+    /// The end of a fault's recovery and of its own write outages.
+    ///
+    /// An outage with another cause that outlasts the fault counts too, until the next fault.
     private func returnOfService(
         after window: Range<Int64>,
-        _ recovery: Int64?,
-        _ own: [Outage]
+        recovery: Int64?,
+        outages: [Outage]
     ) -> Int64 {
         let healed = window.upperBound
-        let outages = own + self.course.writes.outages.overlapping(healed..<healed + 1)
-        return outages.map(\.time.upperBound).reduce(healed + (recovery ?? 0), max)
+        let ongoing = self.course.writes.outages.overlapping(healed..<healed + 1).first
+        let resumed = min(ongoing?.time.upperBound ?? healed, self.reachEnd(of: window))
+        return outages.map(\.time.upperBound).reduce(max(healed + (recovery ?? 0), resumed), max)
     }
 
     /// The moment after the last failed call in a period, or the period's start.
@@ -240,6 +251,7 @@ final class OutageTable {
 
     private func leadership(
         under fault: FaultRecord,
+        during window: Range<Int64>,
         _ election: Election?
     ) -> FaultOutage.Leadership {
         if let election {
@@ -251,7 +263,7 @@ final class OutageTable {
                 : .changed(after: election.length, member: member, term: term)
         }
         if fault.isRestore || fault.touches(self.course.program.instances) { return .notHit }
-        let last = fault.isOperation ? fault.window(until: self.end).upperBound : fault.start
+        let last = fault.isOperation ? window.upperBound : fault.start
         let leaders = self.timeline.leaders
         return leaders[leaders.countInFront { $0.time.upperBound < fault.requestedStart }...]
             .prefix { $0.time.lowerBound <= last }.map(\.member).first(where: fault.hit.contains)
