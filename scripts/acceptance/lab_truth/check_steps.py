@@ -43,6 +43,14 @@ def is_excused(run: Run, exit_record: Document) -> bool:
                and step.span.overlaps(before) for step in run.steps)
 
 
+def is_listed(run: Run, exit_record: Document) -> bool:
+    """Whether the verdict names an exit: in its list, or as the result of a start on a damaged disk."""
+    member = exit_record["member"]
+    probes = [probe for step in run.steps if step.span.has(exit_record["time"]) for probe in step.report["probes"]]
+    return (any(entry["process"] == member for entry in run.verdict["exits"])
+            or any(probe["name"] == member and probe["detail"].startswith("exited with") for probe in probes))
+
+
 def check_exits(run: Run) -> Iterator[Disagreement]:
     exits = run.truth.events("exit", during=Span(run.epoch, run.end))
     crashes = [violation for violation in run.verdict["violations"] if violation["kind"] == "member-crash"]
@@ -53,11 +61,10 @@ def check_exits(run: Run) -> Iterator[Disagreement]:
         event = f"{record['member']} exited at {run.moment(record['time'])} ({record['cause']})"
         if record["cause"] == "panic" and not crashes:
             yield Disagreement("missed-crash", f"{event}, which is not among the violations")
-        is_listed = any(entry["process"] == record["member"] for entry in run.verdict["exits"])
         # The lab expects a member to exit while it is being removed.
         is_leaving = any(step.kind in ("remove", "replace") and record["member"] in step.members
                          and step.span.has(record["time"]) for step in run.steps)
-        if record["cause"] != "damage" and not is_leaving and not is_listed:
+        if record["cause"] != "damage" and not is_leaving and not is_listed(run, record):
             yield Disagreement("missed-exit", f"{event}, which is not listed")
 
 
