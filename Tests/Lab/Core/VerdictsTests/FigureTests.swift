@@ -295,7 +295,7 @@ private typealias Run = TimedRun
         #expect(run.course.writes.outages.map(\.fault) == [0, nil])
     }
 
-    @Test(arguments: ["kill @all", "pause @all", "power-loss @all"], [Int64(50), 200])
+    @Test(arguments: ["kill @all", "pause @all", "power-loss @all"], [Int64(10), 200])
     func `a fault that stops all members explains an outage without a known leader`(
         fault: String,
         lag: Int64
@@ -317,7 +317,7 @@ private typealias Run = TimedRun
         #expect(run.course.outages[1].failedRequests.total.failed == 250)
     }
 
-    @Test func `a fault takes from a milder one only the failures that it counts`() throws {
+    @Test func `a fault takes the outage of a milder one only until the next fault`() throws {
         var run = Run { time, _ in (2_000..<15_000).contains(time) ? .timeout : .write() }
         try run.fault("slow-cpu n1 50%", ["n1"], 1_000..<19_000)
         try run.fault("pause n3", ["n3"], 3_000..<3_500)

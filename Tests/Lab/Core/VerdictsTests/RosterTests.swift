@@ -378,6 +378,13 @@ extension Range<Int64> {
         #expect(course.outages.map(\.areOutagesCutShort) == [false, false])
     }
 
+    @Test mutating func `a failed restore excuses an outage until its members run`() throws {
+        try self.failRestore()
+        self.run.process("n1", ["stopping": 4_100, "exited": 4_200, "running": 12_000])
+        self.run.write(except: 4_000..<12_500)
+        #expect(self.run.course.writes.outages.map(\.length) == [501 * Run.millisecond])
+    }
+
     @Test mutating func `a failed restore does not get the downtime of the next one`() throws {
         try self.failRestore()
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 9_000..<12_000)

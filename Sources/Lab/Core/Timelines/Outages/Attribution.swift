@@ -107,9 +107,11 @@ struct Attribution {
                     && !self.isRequested(election.fault, after: onset.upperBound + Self.promptness)
             }
             let leader = self.timeline.lastLeader(upTo: time.lowerBound)?.member ?? ""
+            let start = time.lowerBound...time.lowerBound + (answers.resolution ?? 0)
+            let shutdown = near.first { $0.time.overlaps(start) && self.stopsAllVoters($0.record) }
             answers.outages[index].fault =
                 restore.flatMap { $0.time.overlaps(onset) ? $0.position : nil } ?? election?.fault
-                ?? self.cause(among: near, onset, leader: leader)?.position
+                ?? shutdown?.position ?? self.cause(among: near, onset, leader: leader)?.position
         }
         self.noteOtherFaults(in: &answers.outages)
         return answers
@@ -207,10 +209,8 @@ struct Attribution {
     private func ground(of fault: Candidate, _ onset: ClosedRange<Int64>, leader: String) -> Ground
     {
         let record = fault.record
-        let isInEffect = fault.time.overlaps(onset)
-        let isAtStart = fault.time.lowerBound <= onset.lowerBound + History.canaryInterval
-        if isInEffect, isAtStart, self.stopsAllVoters(record) { return .stopsLeader }
-        let hitsLeader = isInEffect && (record.hit.contains(leader) || record.isLeaderTransfer)
+        let hitsLeader =
+            fault.time.overlaps(onset) && (record.hit.contains(leader) || record.isLeaderTransfer)
         if hitsLeader {
             if record.isOperation { return .operatesOnLeader }
             let voters = self.timeline.voters(at: record.start)
@@ -228,7 +228,7 @@ struct Attribution {
         return hitsLeader && !fault.isMild ? .impairsLeader : .isNear
     }
 
-    /// Such a fault stops the leader, even if the lab does not know which member that is.
+    /// Such a fault explains an outage, even if the lab does not know the leader.
     private func stopsAllVoters(_ record: FaultRecord) -> Bool {
         let stopsProcesses = record.fault.process != nil || record.fault.keepsDown
         guard stopsProcesses, !record.wasIdle else { return false }

@@ -304,7 +304,7 @@ final class OutageTable {
         for removal in self.removals where removal.overlaps(healed..<healed + 1) {
             guard let start = removal.start, start >= fault.requestedStart else { continue }
             // Beside another fault, the cause of a removal is unknown.
-            let active = self.course.faults.count { $0.window(until: self.end).contains(start) }
+            let active = self.course.faults.indices.count { self.window(of: $0).contains(start) }
             if active > 1, !fault.hit.contains(removal.apiserver) { return nil }
             let end = min(reach, self.timeline.loadEnd)
             guard let back = self.returnToEndpoint(of: removal.apiserver, from: healed, end) else {
