@@ -7,6 +7,9 @@ set -e
 installer=$(command -v mariadb-install-db) || { echo "mariadb-install-db is not on the PATH" >&2; exit 1; }
 prefix=$(dirname "$(dirname "$(realpath "$installer")")")
 data=$TERN_DATA_DIR/data
+# A starting server deletes all temporary tables in this directory, also those of other servers.
+export TMPDIR="$TERN_DATA_DIR/tmp"
+mkdir -p "$TMPDIR"
 action=found
 set -- --basedir="$prefix" --datadir="$data" --innodb-log-file-size=16M \
     --bind-address="$TERN_ADDRESS" --socket=socket --skip-grant-tables --skip-name-resolve "$@"
