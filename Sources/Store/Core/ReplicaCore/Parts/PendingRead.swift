@@ -54,20 +54,11 @@ struct PendingRead {
 }
 
 /// The linearizable reads of a member, batched as in etcd's `linearizableReadLoop`.
-///
-/// One ReadIndex request (a round) is in flight at a time, and covers only reads that arrived
-/// before it started. A slow round may have lost a message, and is retried under a new ID.
 struct PendingReads {
-    /// Reads that wait for the next ReadIndex round.
+    /// Reads that wait for the next ReadIndex request to be sent.
     var next: [PendingRead] = []
-    /// Reads that wait for the ReadIndex round in flight.
-    var asked: [PendingRead] = []
-    /// The ID of the ReadIndex request in flight, if any.
-    var askedID: UInt64?
-    /// The tick at which that request was sent or last retried.
-    var askedTick: UInt64 = 0
-    /// The lessor's tick at the start of the round, up to which the round confirms leadership.
-    var askedLeaseTick: UInt64 = 0
+    /// Reads that wait for the answer to a ReadIndex request.
+    var round = ReadRound()
     /// Confirmed reads that wait for the applied index to reach their read index, oldest first.
     var confirmed: [(index: UInt64, reads: [PendingRead])] = []
     /// Reads that are ready but exceeded the response budget of one `flush`, oldest first.
@@ -77,23 +68,15 @@ struct PendingReads {
     /// Keep-alives for leases that are being revoked, which wait for the revocation's outcome.
     var ending: [PendingRead] = []
 
-    var wantsRound: Bool { self.askedID == nil && !self.next.isEmpty }
-
     /// Whether any request is pending, at any stage.
     var isWaiting: Bool {
-        self.askedID != nil || !self.next.isEmpty || !self.leaderless.isEmpty
+        self.round.isRunning || !self.next.isEmpty || !self.leaderless.isEmpty
             || !self.confirmed.isEmpty || !self.ending.isEmpty || !self.postponed.isEmpty
     }
 
-    /// Moves the queued reads into the ReadIndex round that is starting.
-    mutating func join() {
-        swap(&self.asked, &self.next)
-    }
-
-    /// Removes and returns the reads of the ReadIndex round that just ended.
-    mutating func takeAsked() -> [PendingRead] {
+    mutating func takeNext() -> [PendingRead] {
         var taken: [PendingRead] = []
-        swap(&taken, &self.asked)
+        swap(&taken, &self.next)
         return taken
     }
 
@@ -105,7 +88,7 @@ struct PendingReads {
 
     /// The leases whose keep-alives wait for a ReadIndex round or for the applied index.
     var renewedLeases: [Int64] {
-        ([self.next, self.asked] + self.confirmed.map(\.reads)).joined().compactMap { read in
+        (self.next + self.round.reads + self.confirmed.flatMap(\.reads)).compactMap { read in
             if case .keepAlive(let lease) = read.kind { lease } else { nil }
         }
     }
@@ -132,7 +115,7 @@ struct PendingReads {
     mutating func takeExpired(_ now: UInt64) -> [PendingRead] {
         var expired: [PendingRead] = []
         Self.takeExpired(now, &self.next, &expired)
-        Self.takeExpired(now, &self.asked, &expired)
+        expired += self.round.takeReads { $0.deadline <= now }
         Self.takeExpired(now, &self.leaderless, &expired)
         Self.takeExpired(now, &self.ending, &expired)
         Self.takeExpired(now, &self.postponed, &expired)
@@ -150,7 +133,7 @@ struct PendingReads {
         Self.move(from: &reads, to: &expired) { $0.deadline <= now }
     }
 
-    private static func move(
+    static func move(
         from reads: inout [PendingRead],
         to taken: inout [PendingRead],
         where isTaken: (PendingRead) -> Bool
@@ -162,7 +145,7 @@ struct PendingReads {
 
     mutating func takeAll() -> [PendingRead] {
         let all =
-            self.next + self.asked + self.leaderless + self.ending + self.postponed
+            self.next + self.round.reads + self.leaderless + self.ending + self.postponed
             + self.confirmed.flatMap(\.reads)
         self = PendingReads()
         return all
@@ -170,7 +153,7 @@ struct PendingReads {
 
     mutating func cancel(_ token: UInt64) {
         self.next.removeAll { $0.token == token }
-        self.asked.removeAll { $0.token == token }
+        _ = self.round.takeReads { $0.token == token }
         self.leaderless.removeAll { $0.token == token }
         self.ending.removeAll { $0.token == token }
         self.postponed.removeAll { $0.token == token }

@@ -42,6 +42,7 @@ final class Simulation {
         var backlogBytesMax = 256 << 20
         var filesKept = (snapshots: 2, segments: Int.max)
         var commitChanges = 10_000
+        var electionSeconds = 1
     }
 
     var random: SeededRandom
@@ -53,6 +54,8 @@ final class Simulation {
     private(set) var turn = 0
     private var tokens: UInt64 = 0
     private var waiting: [UInt64: (member: UInt64, then: (Outcome) -> Void)] = [:]
+    /// The turns that a message is under way on top of `Settings.delayMax`.
+    var delay: (Message) -> Int = { _ in 0 }
     var loses: (Message) -> Bool = { _ in false }
     /// Changes a snapshot's message on its way.
     var alters: (inout Message) throws -> Void = { _ in }
@@ -109,7 +112,7 @@ final class Simulation {
             firstRequestID: 0
         )
         options.ticksPerSecond *= self.settings.fineness
-        options.electionTicks *= self.settings.fineness
+        options.electionTicks *= self.settings.fineness * self.settings.electionSeconds
         options.heartbeatTicks *= self.settings.fineness
         options.proposedBytesMax = self.settings.proposedBytesMax
         options.backlogBytesMax = self.settings.backlogBytesMax
@@ -175,7 +178,7 @@ final class Simulation {
     }
 
     private func send(_ message: Message, _ rows: [UInt8]?) {
-        let due = self.turn + 1 + self.random.below(self.settings.delayMax)
+        let due = self.turn + 1 + self.random.below(self.settings.delayMax) + self.delay(message)
         self.network.append((message, rows, due))
     }
 
