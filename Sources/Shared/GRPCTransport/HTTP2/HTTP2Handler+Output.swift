@@ -69,8 +69,22 @@ extension HTTP2Handler {
             }
             guard count > 0 else { return }
             self.output.writeBytes(UnsafeRawBufferPointer(start: bytes, count: count))
+            self.correctGoAway(at: self.output.writerIndex - count)
             self.isOutputFull = self.output.readableBytes >= Self.outputChunkBytes
         }
+    }
+
+    /// If the frame at `start` is a GOAWAY, raises its last stream to the last one that was accepted.
+    ///
+    /// A client sends the later streams again. nghttp2 chooses the number when it queues a GOAWAY of its own,
+    /// as after a flood of resets, and then goes on to accept streams.
+    private final func correctGoAway(at start: Int) {
+        let (typeIndex, lastStreamIndex) = (start + 3, start + 9)
+        let type = self.output.getInteger(at: typeIndex, as: UInt8.self)
+        guard type == UInt8(NGHTTP2_GOAWAY.rawValue),
+            let last = self.output.getInteger(at: lastStreamIndex, as: Int32.self)
+        else { return }
+        self.output.setInteger(max(last, self.lastAcceptedStreamID), at: lastStreamIndex)
     }
 
     private final func handOver(_ context: ChannelHandlerContext) {

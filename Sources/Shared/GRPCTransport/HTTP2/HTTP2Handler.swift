@@ -60,6 +60,8 @@ class HTTP2Handler: ChannelInboundHandler {
     final var freeSlots: [UInt32] = []
     final var liveStreams = 0
     private final var lastFound: HTTP2Stream?
+    /// The highest stream of the peer that may have been processed.
+    final var lastAcceptedStreamID: Int32 = 0
 
     // Output, in HTTP2Handler+Output.
     final var output = ByteBuffer()

@@ -34,7 +34,7 @@ final class ServerHandler: HTTP2Handler {
         case none
         /// The client was told not to begin calls, and asked to say that it has heard.
         case announced
-        /// The client was told which streams are still answered.
+        /// The client was told which streams are still answered, and will send the later ones again.
         case draining
     }
 
@@ -114,7 +114,9 @@ final class ServerHandler: HTTP2Handler {
     // Requests, in ServerHandler+Requests.
 
     override func headersBegan(streamID: Int32, isRequest: Bool) -> Int32 {
-        guard isRequest, !self.isClosed else { return 0 }
+        // nghttp2 passes on new streams until the GOAWAY that excludes them has been sent.
+        guard isRequest, !self.isClosed, self.shutdown != .draining else { return 0 }
+        self.lastAcceptedStreamID = streamID
         let stream = self.allocate()
         stream.id = streamID
         nghttp2_session_set_stream_user_data(self.session, streamID, self.userData(stream))
@@ -229,11 +231,12 @@ final class ServerHandler: HTTP2Handler {
     }
 
     private func goAway(_ code: nghttp2_error_code, _ debug: String) {
+        self.shutdown = .draining
         let bytes = Array(debug.utf8)
         nghttp2_submit_goaway(
             self.session,
             UInt8(NGHTTP2_FLAG_NONE.rawValue),
-            nghttp2_session_get_last_proc_stream_id(self.session),
+            self.lastAcceptedStreamID,
             code.rawValue,
             bytes,
             bytes.count
@@ -269,7 +272,6 @@ final class ServerHandler: HTTP2Handler {
 
     private func finishAnnouncement() {
         guard self.shutdown == .announced else { return }
-        self.shutdown = .draining
         self.goAway(NGHTTP2_NO_ERROR, "")
         if self.liveStreams == 0 { self.closeSoon() }
     }
