@@ -569,7 +569,8 @@ let package = Package(
             "Store/Server/EtcdServerTests",
             [
                 "Backends", "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "EtcdServer",
-                "GRPCTransport", "MVCC", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
+                "GRPCTransport", "MVCC", "Platform", "Raft", "ReplicaCore", "Storage",
+                "StorePlatform", "TLS",
             ] + nio
         ),
         tests(

@@ -12,24 +12,20 @@ pass are kept. Exit status: 0 passed, 1 failed, 3 could not be checked.
 import argparse
 import concurrent.futures
 import contextlib
-import http.client
 import itertools
 import os
-import pathlib
-import resource
-import shutil
 import socket
 import ssl
 import statistics
 import sys
-import tempfile
 import time
 from collections.abc import Iterator
 
+import checks
 from cluster import AcceptanceError, Certificates, CheckFailed, Cluster, Member
 from mixed_load import SNAPSHOT_FLAGS, MixedLoad
-from process_threads import stopped, threads
-from storeclient import Client, Unknown, grpc, rpc
+from process_threads import anonymous_mebibytes, stopped, threads
+from storeclient import Client, Unknown, rpc
 
 CLIENT_THREADS = 4
 HANDSHAKES = 1500
@@ -155,11 +151,6 @@ def blocked(options: argparse.Namespace, directory: str) -> str:
     return summary
 
 
-def anonymous_mebibytes(member: Member) -> float:
-    status = pathlib.Path(f"/proc/{member.pid}/status").read_text()
-    return sum(int(status.split(f"\n{name}:")[1].split()[0]) for name in ("RssAnon", "VmSwap")) / 1024
-
-
 def overwrite(client: Client, first: int, count: int, keys: int) -> None:
     for start in range(first, first + count, 50):
         puts = [rpc.PutRequest(key=b"key%09d" % (number % keys), value=b"v" * (2048 if number % 2 else 200))
@@ -188,7 +179,7 @@ def defragmentations(options: argparse.Namespace, directory: str) -> str:
                     request = rpc.RangeRequest(key=b"key", range_end=b"kez", limit=1000).SerializeToString()
                     client.call(client.channel.unary_unary("/etcdserverpb.KV/Range"), request, 60)
                 member.call("maintenance/defragment")
-                series.append(anonymous_mebibytes(member))
+                series.append(anonymous_mebibytes(member.pid))
             if number <= 5 or number % 10 == 0:
                 row = "".join(f"{series[-1]:8.1f}" for series in sizes.values())
                 print(f"round {number:4}, anonymous MiB:{row}", flush=True)
@@ -205,42 +196,18 @@ def mixed(options: argparse.Namespace, directory: str) -> str:
     return ", ".join(f"{count:,} {name}" for name, count in sorted(counts.items()))
 
 
-CHECKS = {check.__name__: check for check in (handshakes, logins, blocked, defragmentations, mixed)}
-
-
-def run(name: str, options: argparse.Namespace) -> int:
-    directory = tempfile.mkdtemp(prefix=f"client-threads-{name}-")
-    try:
-        print(f"{name}: ok: {CHECKS[name](options, directory)}", flush=True)
-    except (CheckFailed, Unknown, grpc.RpcError, http.client.HTTPException) as error:
-        print(f"{name}: FAILED: {error}; see {directory}", flush=True)
-        return 1
-    except (AcceptanceError, OSError) as error:
-        print(f"{name}: not checked: {error}; see {directory}", flush=True)
-        return 3
-    shutil.rmtree(directory)
-    return 0
-
-
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("checks", nargs="*", metavar="CHECK", help="all by default")
-    parser.add_argument("--store", default="ternd", help="a name or a path")
+    parser = checks.parser(__doc__)
     parser.add_argument("--seconds", type=float, default=60, help="the least duration of mixed")
     parser.add_argument("--rounds", type=int, default=200, help="the number of defragmentations of each member")
     parser.add_argument("--keys", type=int, default=3000, help="the initial keys of defragmentations and mixed")
     parser.add_argument("--flag", action="append", default=[], help="one more flag for each member")
     options = parser.parse_args()
-    if unknown := [name for name in options.checks if name not in CHECKS]:
-        parser.error(f"unknown check {unknown[0]}; the checks are {', '.join(CHECKS)}")
     if options.rounds < 4 or options.keys < 100:
         parser.error("--rounds must be at least 4, and --keys at least 100")
     os.environ["ETCD_CLIENT_THREADS"] = str(CLIENT_THREADS)
     sys.setswitchinterval(0.0005)  # Or the threads that check rows starve the writer.
-    _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-    statuses = [run(name, options) for name in options.checks or CHECKS]
-    return 1 if 1 in statuses else max(statuses)
+    return checks.run_chosen([handshakes, logins, blocked, defragmentations, mixed], parser, options)
 
 
 if __name__ == "__main__":

@@ -57,3 +57,8 @@ def stopped(thread: int) -> Iterator[None]:
         except AcceptanceError:
             # The process has died, and cannot be reaped before its traced thread is.
             os.waitpid(thread, WAIT_ALL)
+
+
+def anonymous_mebibytes(pid: int) -> float:
+    status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return sum(int(status.split(f"\n{name}:")[1].split()[0]) for name in ("RssAnon", "VmSwap")) / 1024

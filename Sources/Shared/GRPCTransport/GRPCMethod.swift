@@ -56,6 +56,8 @@ public struct GRPCCallContext: Sendable {
     public let commonName: String?
     /// Whether the call has the header `client-api-version`, which etcd's Go client and this package's send.
     package let hasClientAPIVersion: Bool
+    /// Tells open connections apart, which the address of a Unix socket's client does not.
+    package let connection: ObjectIdentifier?
 
     package init(
         path: String,
@@ -63,8 +65,10 @@ public struct GRPCCallContext: Sendable {
         deadline: NIODeadline?,
         peer: String,
         commonName: String? = nil,
-        hasClientAPIVersion: Bool = false
+        hasClientAPIVersion: Bool = false,
+        connection: ObjectIdentifier? = nil
     ) {
+        self.connection = connection
         self.hasClientAPIVersion = hasClientAPIVersion
         self.commonName = commonName
         self.path = path

@@ -1,4 +1,5 @@
 import GRPCTransport
+import NIOCore
 import TestSupport
 import Testing
 

@@ -7,11 +7,7 @@ package enum UsableMemory {
         read: (_ path: String) -> String? = { try? Files.readText($0) }
     ) -> Int? {
         var limits = CgroupLimit.memory.values(read: read).compactMap(\.first)
-        let lines = read("/proc/meminfo")?.split(separator: "\n") ?? []
-        let available = lines.first { $0.hasPrefix("MemAvailable:") }
-        if let kibibytes = available.flatMap({ Int($0.filter(\.isNumber)) }) {
-            limits.append(kibibytes << 10)
-        }
+        if let available = MachineMemory.availableBytes(read: read) { limits.append(available) }
         return limits.min()
     }
 }

@@ -9,9 +9,9 @@ public struct WireWriter: Sendable {
         self.bytes.reserveCapacity(capacity)
     }
 
-    /// Forgets what was written, and keeps the room.
+    /// Forgets what was written, and keeps the room unless one large message has grown it beyond 16 MiB.
     public mutating func removeAll() {
-        self.bytes.removeAll(keepingCapacity: true)
+        self.bytes.removeAll(keepingCapacity: self.bytes.capacity <= 16 << 20)
     }
 
     /// Forgets what was written from an offset on, and keeps the room.

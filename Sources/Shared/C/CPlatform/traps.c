@@ -1,5 +1,6 @@
 #include "CPlatform.h"
 
+#include <errno.h>
 #include <execinfo.h>
 #include <signal.h>
 #include <stdio.h>
@@ -11,6 +12,8 @@ enum { FRAMES_MAX = 64 };
 
 static char alternate_stack[64 * 1024];
 static char advice[8192];
+static const char memory_advice[] =
+    "out of memory; allow it more (ulimit -d or -v, LimitDATA or LimitAS)\n";
 
 static void say(const char *text) {
     ssize_t written = write(STDERR_FILENO, text, strlen(text));
@@ -32,12 +35,14 @@ static const char *cause(int signal) {
 
 // Only what a signal handler may call, but for the symbols, whose library is loaded beforehand.
 static void report(int signal) {
+    // A failed allocation traps too, and leaves its error number in the thread.
+    int lacks_memory = errno == ENOMEM && signal != SIGBUS;
     say("fatal: the program ended itself: ");
-    say(cause(signal));
+    say(lacks_memory ? "it ran out of memory" : cause(signal));
     say("; it went on from these places in its code:\n");
     void *frames[FRAMES_MAX];
     backtrace_symbols_fd(frames, backtrace(frames, FRAMES_MAX), STDERR_FILENO);
-    say(advice);
+    say(lacks_memory ? memory_advice : advice);
     // The default is in force again: the process ends as it would have, and leaves a core if it may.
     raise(signal);
 }

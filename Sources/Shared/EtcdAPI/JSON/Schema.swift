@@ -8,6 +8,16 @@ package final class MessageSchema: Sendable {
         self.name = name
         self.fields = fields
     }
+
+    /// The field with this number; nil unless it holds messages.
+    package func messageField(
+        _ number: Int
+    ) -> (name: String, isRepeated: Bool, schema: MessageSchema)? {
+        guard let field = self.fields.first(where: { $0.number == number }),
+            case .message(let schema) = field.kind
+        else { return nil }
+        return (field.name, field.count == .repeated, schema())
+    }
 }
 
 struct FieldSchema: Sendable {

@@ -19,20 +19,24 @@ extension HTTP2Handler {
     /// been framed, so a peer that does not read costs no more than the watermark and what senders
     /// are allowed to queue.
     final func flush() {
-        guard let context = self.context, !self.isClosed else { return }
+        guard let context = self.context, !self.isClosed, !self.isHandingOver else { return }
         let start = self.handedBytes
         repeat {
-            guard context.channel.isWritable else { return }
+            guard context.channel.isWritable else { return self.releaseOutput() }
             guard self.handedBytes - start < Self.turnBytesMax else { return self.flushLater() }
             if self.pacer?.isExhausted == true, self.hasLongOutput { return self.flushLater() }
             self.gather()
             guard self.output.readableBytes > 0 else { break }
             self.handOver(context)
         } while self.isOutputFull && !self.isClosed
-        // The connection may now be idle for a long time.
-        if self.output.capacity > Self.idleOutputBytesMax { self.output = ByteBuffer() }
+        self.releaseOutput()
         self.flushed()
         self.closeIfDone(context)
+    }
+
+    /// The connection may now be idle or stalled for a long time.
+    private final func releaseOutput() {
+        if self.output.capacity > Self.idleOutputBytesMax { self.output = ByteBuffer() }
     }
 
     /// Goes on once the loop has looked at its other connections.
@@ -92,7 +96,9 @@ extension HTTP2Handler {
         self.handedBytes += count
         self.pacer?.spend(count)
         let promise = self.writePromise(upTo: self.handedBytes)
+        self.isHandingOver = true
         context.writeAndFlush(self.wrapOutboundOut(self.output), promise: promise)
+        self.isHandingOver = false
         // The socket usually took it already; then this reuses the memory instead of allocating.
         self.output.clear()
     }
@@ -129,6 +135,10 @@ extension HTTP2Handler {
         frameHeader: UnsafePointer<UInt8>,
         count: Int
     ) -> Int32 {
+        // The stream was reset, and its output discarded, while this frame waited.
+        guard count <= stream.outbound.byteCount else {
+            return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue
+        }
         if self.output.readableBytes >= Self.outputChunkBytes {
             self.isOutputFull = true
             return NGHTTP2_ERR_WOULDBLOCK.rawValue

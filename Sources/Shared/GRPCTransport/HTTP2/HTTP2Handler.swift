@@ -68,6 +68,8 @@ class HTTP2Handler: ChannelInboundHandler {
     final var isReading = false
     final var isFlushScheduled = false
     final var isOutputFull = false
+    /// The channel reports a change of its writability from within a write.
+    final var isHandingOver = false
     final var closesAfterFlush = false
     /// Bytes handed to the channel since the connection began.
     final var handedBytes = 0

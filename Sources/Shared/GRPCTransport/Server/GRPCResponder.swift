@@ -23,7 +23,7 @@ public struct GRPCResponder: Sendable {
 /// A call of a server's connection, as other threads hold it.
 package struct ServerCallReference: Sendable {
     let handler: NIOLoopBound<ServerHandler>
-    let loop: any EventLoop
+    package let loop: any EventLoop
     let key: StreamKey
 
     // For the event loop only.
@@ -51,7 +51,15 @@ package struct ServerCallReference: Sendable {
         if let call = handler.call(self.key) { handler.continueAnswer(call, with: piece) }
     }
 
+    package func observe(by observer: any OutputObserver) {
+        let handler = self.handler.value
+        if let call = handler.call(self.key) { handler.observe(call, by: observer) }
+    }
+
     // For any thread.
+
+    /// Ends a call that changes nothing, and discards what it has not sent, even if it was answered.
+    package func abandonRead(_ error: GRPCError) { self.withCall { $0.abandonRead($1, error) } }
 
     package func succeed(_ response: ByteBuffer, trailers: GRPCMetadata = []) {
         // On the loop no closure need be made, which a busy server would notice.

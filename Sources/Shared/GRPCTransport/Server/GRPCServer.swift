@@ -11,6 +11,12 @@ public final class GRPCService: Sendable {
     private let table: MethodTable
     private let connections = ServerConnections()
 
+    /// A stalled connection then holds one chunk of framed output, which no reset of a stream can free.
+    private static let oneChunkWaterMark = ChannelOptions.Types.WriteBufferWaterMark(
+        low: 8 * 1024,
+        high: 16 * 1024
+    )
+
     /// Makes a service of methods whose paths differ.
     public init(options: GRPCServerOptions = GRPCServerOptions(), handlers: [GRPCMethod]) {
         self.options = options
@@ -45,6 +51,7 @@ public final class GRPCService: Sendable {
         )
         handler.pacer = pacer
         handler.acceptExchange = otherRequests
+        try channel.syncOptions?.setOption(.writeBufferWaterMark, value: Self.oneChunkWaterMark)
         connections.add(id, NIOLoopBound(handler, eventLoop: channel.eventLoop), channel)
         try channel.pipeline.syncOperations.addHandler(handler)
     }
@@ -138,7 +145,6 @@ public final class GRPCServer: Sendable {
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelOption(.writeBufferWaterMark, value: Self.writeBufferWaterMark)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try service.attach(to: channel) }
             }

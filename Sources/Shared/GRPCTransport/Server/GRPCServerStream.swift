@@ -24,7 +24,7 @@ extension GRPCServerStreamHandler {
 /// The server's end of one stream; usable from any thread where not said otherwise.
 public struct GRPCServerStream: Sendable {
     public let context: GRPCCallContext
-    let call: ServerCallReference
+    package let call: ServerCallReference
 
     public var eventLoop: any EventLoop { self.call.loop }
 

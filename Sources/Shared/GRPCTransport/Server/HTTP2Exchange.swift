@@ -61,8 +61,7 @@ package struct HTTP2Exchange {
     /// Resets the stream, which tells the client that the response is incomplete.
     package func abort() {
         guard let call = self.call else { return }
-        call.isAnswered = true
-        self.handler.reset(call, errorCode: NGHTTP2_INTERNAL_ERROR)
+        self.handler.cutOff(call, errorCode: NGHTTP2_INTERNAL_ERROR)
     }
 
     package func pauseReading() { self.call?.isReadingPaused = true }

@@ -28,6 +28,7 @@ final class ServerCall: HTTP2Stream {
 
     /// Bytes of this unary call's response that count against the connection's limit.
     var countedBytes = 0
+    var observer: (any OutputObserver)?
 
     /// Whether the response's header fields are submitted, and whether its status is settled.
     var hasResponse = false
@@ -69,6 +70,7 @@ final class ServerCall: HTTP2Stream {
         self.request = nil
         self.isUnary = false
         self.countedBytes = 0
+        self.observer = nil
         self.hasResponse = false
         self.isAnswered = false
         self.failure = nil

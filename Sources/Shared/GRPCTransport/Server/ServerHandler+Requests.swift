@@ -96,7 +96,8 @@ extension ServerHandler {
             deadline: call.deadline,
             peer: self.peer,
             commonName: self.commonName,
-            hasClientAPIVersion: call.hasClientAPIVersion
+            hasClientAPIVersion: call.hasClientAPIVersion,
+            connection: ObjectIdentifier(self)
         )
     }
 

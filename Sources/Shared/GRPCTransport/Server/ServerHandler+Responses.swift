@@ -43,6 +43,7 @@ extension ServerHandler {
         call.outbound.append(response)
         call.outboundEnded = true
         self.recount(call)
+        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
         self.startResponse(call, headers: [])
     }
 
@@ -61,6 +62,7 @@ extension ServerHandler {
     func continueAnswer(_ call: ServerCall, with piece: ByteBuffer) {
         guard !call.isAnswered else { return }
         call.outbound.appendPiece(piece)
+        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
         if call.outbound.missingBytes == 0 { self.end(call, nil) } else { self.resumeData(call) }
     }
 
@@ -68,8 +70,23 @@ extension ServerHandler {
     private func recount(_ call: ServerCall) {
         let unsent = call.outbound.byteCount + call.outbound.missingBytes
         let counted = min(unsent, self.options.responseCountedBytesMax)
-        self.unaryPendingBytes += counted - call.countedBytes
-        call.countedBytes = counted
+        self.count(counted, for: call)
+    }
+
+    private func count(_ bytes: Int, for call: ServerCall) {
+        if call.observer == nil {
+            self.unaryPendingBytes += bytes - call.countedBytes
+        } else {
+            self.observedPendingBytes += bytes - call.countedBytes
+        }
+        call.countedBytes = bytes
+    }
+
+    /// Gives a call an observer; a unary call must not have output yet.
+    func observe(_ call: ServerCall, by observer: any OutputObserver) {
+        guard !call.isAnswered else { return }
+        call.observer = observer
+        observer.noteOutput(sentBytes: 0, hasUnsent: call.outbound.byteCount > 0)
     }
 
     func startResponse(_ call: ServerCall, headers: GRPCMetadata) {
@@ -106,6 +123,7 @@ extension ServerHandler {
         } else {
             call.outbound.append(message)
         }
+        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
         // A client that asks and does not read must not take the whole process's memory.
         if self.isConnectionFull, call.bridge == nil,
             call.outbound.byteCount >= self.options.streamSendBufferBytes
@@ -142,7 +160,7 @@ extension ServerHandler {
         call.failure = failure
         // No status can follow half a message.
         guard call.outbound.missingBytes == 0 else {
-            return self.reset(call, errorCode: Self.resetCode(call, failure))
+            return self.cutOff(call, errorCode: Self.resetCode(call, failure))
         }
         call.outboundEnded = true
         if call.hasResponse {
@@ -160,11 +178,44 @@ extension ServerHandler {
         guard !call.isAnswered else { return }
         let onCancel = call.onCancel
         if !call.outbound.isEmpty {
-            call.isAnswered = true
-            self.reset(call, errorCode: Self.resetCode(call, failure))
+            self.cutOff(call, errorCode: Self.resetCode(call, failure))
         } else {
             self.end(call, failure)
         }
+        self.tellHandler(of: call, failure, onCancel)
+    }
+
+    /// Ends a read whose client does not take its output, so that the client sees Unavailable.
+    ///
+    /// The client may repeat the call by itself, so it must be one that changes nothing.
+    func abandonRead(_ call: ServerCall, _ failure: GRPCError) {
+        guard !call.outbound.isEmpty else { return self.giveUp(call, failure) }
+        let onCancel = call.onCancel
+        self.cutOff(call, errorCode: NGHTTP2_REFUSED_STREAM)
+        self.tellHandler(of: call, failure, onCancel)
+    }
+
+    /// Resets a call and frees its output at once, because a full socket may never take the reset.
+    func cutOff(_ call: ServerCall, errorCode: nghttp2_error_code) {
+        call.isAnswered = true
+        call.onCancel = nil
+        call.onWritable = nil
+        self.uncount(call)
+        call.outbound.removeAll()
+        call.observer = nil
+        self.reset(call, errorCode: errorCode)
+    }
+
+    private func uncount(_ call: ServerCall) {
+        self.count(0, for: call)
+        if !call.isUnary { self.streamPendingBytes -= call.outbound.byteCount }
+    }
+
+    private func tellHandler(
+        of call: ServerCall,
+        _ failure: GRPCError,
+        _ onCancel: (@Sendable () -> Void)?
+    ) {
         onCancel?()
         call.bridge?.refuseSending(failure)
         call.bridge?.end(failure, discarding: true)
@@ -188,8 +239,7 @@ extension ServerHandler {
     }
 
     func forget(_ call: ServerCall) {
-        self.unaryPendingBytes -= call.countedBytes
-        if !call.isUnary { self.streamPendingBytes -= call.outbound.byteCount }
+        self.uncount(call)
         let wasCut = !call.isAnswered || !call.outbound.isEmpty
         let failure =
             wasCut
@@ -214,6 +264,7 @@ extension ServerHandler {
             self.streamPendingBytes -= count
             call.bridge?.sent(count)
         }
+        call.observer?.noteOutput(sentBytes: count, hasUnsent: call.outbound.byteCount > 0)
         guard call.owesWritable,
             self.hasRoom(call, below: self.options.streamSendBufferBytes / 2 + 1)
         else { return }

@@ -16,6 +16,8 @@ final class ServerHandler: HTTP2Handler {
     /// shrink.
     var unaryPendingBytes = 0
     var waitingDispatches: [StreamKey] = []
+    /// The same for responses with an observer, which their handler limits and no call waits for.
+    var observedPendingBytes = 0
 
     /// Unsent bytes of streams, as their senders see them.
     var streamPendingBytes = 0
@@ -177,7 +179,8 @@ final class ServerHandler: HTTP2Handler {
     }
 
     override var hasLongOutput: Bool {
-        self.unaryPendingBytes + self.streamPendingBytes > Self.shortOutputBytes
+        let unsent = self.unaryPendingBytes + self.observedPendingBytes + self.streamPendingBytes
+        return unsent > Self.shortOutputBytes
     }
 
     override func expired(_ stream: HTTP2Stream) {

@@ -142,8 +142,8 @@ public struct Effects: Sendable {
     /// The size of the rest of a chunked response, reported once when it becomes known.
     ///
     /// The server then knows the total length, so it can stream the chunks and apply backpressure
-    /// with `blockAnswer`.
-    public var remainder: (token: UInt64, bytes: Int)?
+    /// with `blockAnswer`. `sortingBytes` is the memory that the core holds for it meanwhile.
+    public var remainder: (token: UInt64, bytes: Int, sortingBytes: Int)?
     /// The buffer of encoded responses.
     public var writer = WireWriter()
     /// MsgSnap messages to send, each with a copy of the backend as of the latest commit or a later

@@ -156,8 +156,8 @@ extension ReplicaCore {
         self.permissions.watching[stream] = nil
     }
 
-    public func blockStream(_ stream: UInt64, _ isBlocked: Bool) {
+    public func blockStream(_ stream: UInt64, _ isBlocked: Bool, delaysCompaction: Bool = false) {
         self.wantsTurn = true
-        self.keyspace.blockStream(stream, isBlocked)
+        self.keyspace.blockStream(stream, isBlocked, delaysCompaction: delaysCompaction)
     }
 }

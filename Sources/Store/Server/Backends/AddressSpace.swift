@@ -13,17 +13,12 @@ package enum AddressSpace {
     static func hasRoom(for bytes: Int) -> Bool {
         guard Self.limit != nil else { return true }
         let probe = mmap(nil, bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0)
-        guard probe != MAP_FAILED else { return false }
+        guard probe != MAP_FAILED else {
+            // A later trap would take it for a failed allocation.
+            errno = 0
+            return false
+        }
         munmap(probe, bytes)
         return true
-    }
-
-    /// Under a limit, keeps malloc from reserving 64 MiB for each thread.
-    package static func conserve() {
-        // Swift's Glibc module declares neither `mallopt` nor `M_ARENA_MAX`.
-        guard Self.limit != nil, let symbol = dlsym(nil, "mallopt") else { return }
-        let mallopt = unsafeBitCast(symbol, to: (@convention(c) (Int32, Int32) -> Int32).self)
-        let arenaMax: Int32 = -8
-        _ = mallopt(arenaMax, 2)
     }
 }

@@ -83,7 +83,7 @@ public final class LMDBBackend: Backend {
         precondition(number <= current.committed, "batch \(number) is not committed")
         if current.environment !== self.committedRows.environment {
             do { self.committedRows = try ReadTransaction(current.environment) } catch {
-                stopMember("\(error)")
+                stopMember(error)
             }
         }
         while let first = self.sealed.first, first.number <= number {

@@ -182,7 +182,7 @@ final class LMDBEnvironment: @unchecked Sendable {
             (self.handle, self.tree) = try Self.open(path, mapBytes: mapBytes, isBuild: false)
         } catch {
             // Whoever waits behind the gate would read through the handle that was closed.
-            stopMember("\(error)")
+            stopMember(error)
         }
     }
 

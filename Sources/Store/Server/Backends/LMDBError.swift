@@ -13,6 +13,7 @@ public struct LMDBError: Error, Hashable, Sendable {
         case inUse
         /// The disk, or the share of it that this process may use, is full.
         case noSpace
+        case noMemory
         /// The map has to grow, and a snapshot that is still open forbids it.
         case busy
         case failed
@@ -35,6 +36,7 @@ public struct LMDBError: Error, Hashable, Sendable {
         let kind: Kind =
             switch code {
             case ENOSPC, EDQUOT: .noSpace
+            case ENOMEM: .noMemory
             case MDB_CORRUPTED, MDB_INVALID, MDB_PAGE_NOTFOUND, MDB_VERSION_MISMATCH: .damaged
             default: .failed
             }

@@ -165,7 +165,7 @@ final class ReadTransaction {
         do throws(LMDBError) {
             (self.transaction, self.cursor) = try Self.begin(self.environment)
         } catch {
-            stopMember("\(error)")
+            stopMember(error)
         }
         self.opening = self.environment.openings
     }
@@ -178,6 +178,6 @@ final class ReadTransaction {
     }
 
     static func fail(_ code: Int32) -> Never {
-        stopMember("reading the database: \(String(cString: mdb_strerror(code)))")
+        stopMember(LMDBError("reading the database", code: code))
     }
 }

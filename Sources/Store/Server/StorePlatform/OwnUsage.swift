@@ -4,17 +4,15 @@ import Platform
 /// What this process takes of the machine; 0 where /proc does not tell.
 package enum OwnUsage {
     /// Its processor time, its own and the kernel's for it, in nanoseconds.
-    package static var processorTime: Int64 {
-        var time = timespec()
-        clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
-        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
-    }
+    package static var processorTime: Int64 { Self.nanoseconds(of: CLOCK_PROCESS_CPUTIME_ID) }
 
-    /// Its memory in bytes.
-    package static var memory: (virtual: Int, resident: Int) {
-        let text = (try? Files.readText("/proc/self/statm")) ?? ""
-        let bytes = text.split(separator: " ").map { (Int($0) ?? 0) * Int(getpagesize()) }
-        return bytes.count >= 2 ? (bytes[0], bytes[1]) : (0, 0)
+    /// The same for the calling thread.
+    package static var threadProcessorTime: Int64 { Self.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) }
+
+    private static func nanoseconds(of clock: clockid_t) -> Int64 {
+        var time = timespec()
+        clock_gettime(clock, &time)
+        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
     }
 
     package static var openFiles: Int { (try? Files.list("/proc/self/fd").count) ?? 0 }

@@ -425,6 +425,34 @@ struct WatchTests {
         #expect(Self.taken(keyspace).map(\.compactRevision) == [103, 103])
     }
 
+    @Test(arguments: [false, true])
+    func `a compaction waits for a blocked stream as long as the caller allows`(
+        isGivenUp: Bool
+    ) throws {
+        let keyspace = Keyspace(MemoryBackend())
+        keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8)))
+        keyspace.blockStream(1, true, delaysCompaction: true)
+        for _ in 0..<3 { try Self.put(keyspace, "k") }
+        #expect(!keyspace.watchStep())
+        try keyspace.compact(4)
+        #expect(keyspace.compactionWaitsForWatchers && keyspace.streamsDelayingCompaction == [1])
+        if isGivenUp {
+            keyspace.blockStream(1, true)
+            #expect(!keyspace.compactionWaitsForWatchers)
+            while !keyspace.compactStep(limit: 1000) {}
+            // The watcher is lost already, so it does not delay the next compaction.
+            keyspace.blockStream(1, true, delaysCompaction: true)
+            try Self.put(keyspace, "k")
+            try keyspace.compact(5)
+            #expect(!keyspace.compactionWaitsForWatchers)
+        }
+        keyspace.blockStream(1, false)
+        while keyspace.watchStep() {}
+        let told = Self.taken(keyspace)
+        #expect(told.flatMap(\.events).count == (isGivenUp ? 0 : 3))
+        #expect(told.contains { $0.canceled } == isGivenUp)
+    }
+
     @Test func `a compaction that passes a revision being read cancels its watchers`() throws {
         let keyspace = try Self.afterLargeRevision()
         #expect(keyspace.watchStep(bytesMax: 50_000))

@@ -208,7 +208,7 @@ import Testing
         #expect(outcome == .failed(.stopped))
     }
 
-    @Test func `a blocked answer waits, but does not hold up a received database`() throws {
+    @Test func `a received database waits for a blocked answer, and names it`() throws {
         var settings = Self.settings(rows: 10, bytes: 200)
         settings.snapshotCount = 10
         settings.snapshotCatchUp = 2
@@ -232,6 +232,9 @@ import Testing
         let member = try #require(simulation[behind].core)
         let revision = member.revision
         simulation.heal()
+        try #require(try simulation.run(8000) { !member.delayingAnswers.isEmpty })
+        #expect(member.isWaitingForClients && member.revision == revision)
+        for token in member.delayingAnswers { member.blockAnswer(token, false) }
         try #require(try simulation.run(8000) { member.revision > revision && outcome != nil })
         guard case .message(let bytes)? = outcome else { throw Simulation.Refusal(outcome: .lost) }
         #expect(simulation[behind].blockedLengths == [bytes.count])

@@ -158,7 +158,7 @@ import Testing
         try await long.send(ByteBuffer(bytes: path == RPC.txn ? txn.encode() : Self.all.encode()))
         await long.finish()
         let sent = { Self.metric("etcd_network_client_grpc_sent_bytes_total", member) }
-        try #require(try await eventually { sent() > 1e6 })
+        try #require(try await eventually { sent() > 0.9e6 })
         for key in UInt8(1)...20 {
             try await Self.call(connection, RPC.put, PutRequest(key: [key]))
         }
@@ -196,7 +196,7 @@ import Testing
         let long = try await connection.openStream(RPC.range, deadline: .now() + .seconds(120))
         try await long.send(ByteBuffer(bytes: Self.all.encode()))
         await long.finish()
-        try #require(try await eventually { sent() > before + 1.5e6 })
+        try #require(try await eventually { sent() > before + 0.9e6 })
         return long
     }
 
@@ -276,6 +276,33 @@ import Testing
             #"{"key":"AA==","range_end":"AA==","limit":4}"#
         )
         try Self.expect(Array(text.utf8)[...], isJSONOf: expected, RPC.range)
+    }
+
+    @Test func `a long transaction in JSON is the transaction in gRPC`() async throws {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        let connection = try await Self.connect(member)
+        try await Self.fill(connection, megabytes: 3)
+        await connection.close()
+        let (all, none) = (Self.all, RangeRequest(key: [9]))
+        let operations = { (ranges: [RangeRequest]) in
+            ranges.map { RequestOp(request: .requestRange($0)) }
+        }
+        let nested = [TxnRequest(success: operations([all, none])), TxnRequest()].map {
+            RequestOp(request: .requestTxn($0))
+        }
+        let txn = TxnRequest(success: operations([none, all]) + nested + operations([all]))
+        let expected = try await member.asking { try await $0.txn(txn) }
+        let route = try #require(GatewayRoute.all.first { $0.shape.path == RPC.txn })
+        var body = JSONWriter()
+        let request = txn.encode()
+        try route.request.write(request.span, to: &body)
+        let text = try await Self.post(
+            member,
+            "kv/txn",
+            String(decoding: body.bytes, as: UTF8.self)
+        )
+        try Self.expect(Array(text.utf8)[...], isJSONOf: expected, RPC.txn)
     }
 
     @Test func `watchers in JSON get long and short events of one revision in one line`()

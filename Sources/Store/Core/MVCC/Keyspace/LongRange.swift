@@ -105,6 +105,12 @@ public struct LongRange: Sendable {
     /// The bytes outside the writer that count against a step's limit.
     var unwrittenBytes: Int { self.valueBytes + (self.isMeasuring ? 0 : self.batchBytes) }
 
+    /// The memory that sorting takes between steps.
+    var sortingBytes: Int {
+        let keyBytes = self.found.count * MemoryLayout<FoundKey>.stride
+        return self.runs.reduce(keyBytes) { $0 + $1.value.count }
+    }
+
     var knowsEnough: Bool { self.passed >= self.wanted && self.knownCount != nil }
 }
 

@@ -10,6 +10,15 @@ public enum LongRead: Sendable {
 
     public var isComparing: Bool { if case .comparison = self { true } else { false } }
 
+    /// The memory that the read holds between steps in order to sort.
+    public var sortingBytes: Int {
+        switch self {
+        case .range(let range): range.sortingBytes
+        case .comparison: 0
+        case .txn(let txn): txn.current?.sortingBytes ?? 0
+        }
+    }
+
     /// Whether physical compaction at this revision could delete rows that the read still needs.
     public func isTouched(byCompactionAt compacted: Int64) -> Bool {
         switch self {

@@ -54,16 +54,35 @@ extension Keyspace {
     /// Whether `compactStep` must wait, because it would delete rows that a watcher with
     /// `isDeferred` still needs.
     ///
-    /// Watchers that wait on a blocked stream are ignored, so a slow client cannot delay
-    /// compaction.
+    /// A blocked stream counts only while it may delay a compaction; see `blockStream`.
     public var compactionWaitsForWatchers: Bool {
-        guard let revision = self.compacting, revision > self.purgedRevision else { return false }
-        return self.watches.behind.contains { slot in
-            guard let watcher = self.watches.watchers[Int(slot)], watcher.isDeferred,
-                watcher.next <= revision
-            else { return false }
+        guard let doomed = self.revisionsToPurge else { return false }
+        let waitsForCatchUp = self.watches.behind.contains { slot in
+            guard let watcher = self.watches.watchers[Int(slot)], watcher.needs(doomed) else {
+                return false
+            }
             return watcher.batchGroup != nil
                 || self.watches.streams[watcher.stream]?.isBlocked == false
+        }
+        return waitsForCatchUp || self.watches.awaitedStreams.contains { self.needs($0, doomed) }
+    }
+
+    /// The blocked streams that a compaction waits for, in ascending order.
+    public var streamsDelayingCompaction: [UInt64] {
+        guard let doomed = self.revisionsToPurge else { return [] }
+        return self.watches.awaitedStreams.filter { self.needs($0, doomed) }.sorted()
+    }
+
+    /// The revisions that the next `compactStep` would make unreadable for watchers, if any.
+    private var revisionsToPurge: ClosedRange<Int64>? {
+        guard let revision = self.compacting, revision > self.purgedRevision else { return nil }
+        return self.purgedRevision...revision
+    }
+
+    private func needs(_ stream: UInt64, _ revisions: ClosedRange<Int64>) -> Bool {
+        guard let known = self.watches.streams[stream], known.behind > 0 else { return false }
+        return known.watchers.values.contains {
+            self.watches.watchers[Int($0)]?.needs(revisions) == true
         }
     }
 

@@ -29,10 +29,7 @@ extension Keyspace {
                 isTooMuch || live.told.count > self.watches.settings.liveEventsMax
                 || self.watchMessages.encodedBytes > bytesMax
             if isTooMuch {
-                for (slot, _) in live.told {
-                    self.delay(slot)
-                    self.watches.watchers[Int(slot)]?.isDeferred = true
-                }
+                for (slot, _) in live.told { self.delay(slot) }
                 live.removeAll()
             } else if live.told.count > firstTold {
                 self.encode(change, for: firstTold..<live.told.count, &live)
@@ -84,6 +81,7 @@ extension Keyspace {
     private func delay(_ slot: UInt32) {
         guard self.watches.watchers[Int(slot)]?.isSynced == true else { return }
         self.watches.watchers[Int(slot)]?.next = self.currentRevision
+        self.watches.watchers[Int(slot)]?.isDeferred = true
         self.watches.delay(slot)
     }
 

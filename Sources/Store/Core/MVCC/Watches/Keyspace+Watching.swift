@@ -90,12 +90,20 @@ extension Keyspace {
             if let slot = closed.watchers[id] { self.watches.remove(slot) }
         }
         self.watches.streams[stream] = nil
+        self.watches.awaitedStreams.remove(stream)
     }
 
     /// Turns backpressure on or off for a stream.
     ///
-    /// Watchers that miss events while it is blocked catch up from the backend afterwards.
-    public func blockStream(_ stream: UInt64, _ isBlocked: Bool) {
+    /// Watchers that miss events while it is blocked catch up from the backend afterwards. With
+    /// `delaysCompaction`, a compaction keeps those events until the caller unblocks the stream or
+    /// blocks it without this option.
+    public func blockStream(_ stream: UInt64, _ isBlocked: Bool, delaysCompaction: Bool = false) {
+        if isBlocked, delaysCompaction {
+            self.watches.awaitedStreams.insert(stream)
+        } else {
+            self.watches.awaitedStreams.remove(stream)
+        }
         // A stream may be full before its first watcher is opened.
         if isBlocked {
             self.watches.streams[stream, default: WatchStream()].isBlocked = true

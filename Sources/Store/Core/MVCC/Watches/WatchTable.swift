@@ -37,6 +37,8 @@ struct WatchTable: Sendable {
     var watchers: [Watcher?] = []
     private var free: [UInt32] = []
     var streams: [UInt64: WatchStream] = [:]
+    /// The blocked streams that may delay a compaction.
+    var awaitedStreams: Set<UInt64> = []
     var index = WatchIndex()
     /// The unsynced watchers, except those parked on a blocked stream, in the order in which they
     /// are served.

@@ -24,8 +24,8 @@ struct Watcher: Sendable {
     ///
     /// An unsynced watcher catches up from the backend instead.
     var isSynced: Bool
-    /// Whether it is unsynced because events exceeded the limits in `WatchSettings`, and not
-    /// because its client is slow.
+    /// Whether it was synced until its stream was blocked or events exceeded the limits in
+    /// `WatchSettings`.
     ///
     /// It may then read compacted revisions whose rows have not been deleted yet.
     var isDeferred = false
@@ -37,6 +37,11 @@ struct Watcher: Sendable {
     var group = WatchIndex.Group.none
     /// Its group in the current catch-up batch; nil if it is not in that batch.
     var batchGroup: Int?
+
+    /// Whether it is entitled to go on from one of these revisions although they are compacted.
+    func needs(_ revisions: ClosedRange<Int64>) -> Bool {
+        self.isDeferred && revisions.contains(self.next)
+    }
 
     func skips(isDeletion: Bool) -> Bool {
         isDeletion ? self.skipsDeletions : self.skipsPuts

@@ -50,6 +50,8 @@ struct RangeAnswer {
     var phase = Phase.buffering(bytes: 0)
     /// Whether flow control has blocked the client's stream.
     var isBlocked = false
+    /// The most memory that sorting took while the response was measured.
+    var sortingBytes = 0
 
     var isFlowing: Bool { if case .flowing = self.phase { true } else { false } }
 }
@@ -64,6 +66,8 @@ struct LongRanges {
     private var turn = 0
     /// Large reads that are postponed until a received snapshot has replaced the backend.
     var waiting: [PendingRead] = []
+    /// The server's limit for the size of a chunk; one row may exceed it.
+    var chunkBytesMax = Int.max
 
     var isEmpty: Bool { self.ranges.isEmpty }
 
@@ -76,22 +80,21 @@ struct LongRanges {
         self.ranges[place].isBlocked = isBlocked
     }
 
-    /// Calls `body` on the next read that is unblocked or urgent, and removes it if `body` returns
-    /// true.
+    /// The tokens of the blocked reads that `isSelected` accepts, oldest first.
+    func blocked(where isSelected: (LongRead) -> Bool) -> [UInt64] {
+        self.ranges.filter { $0.isBlocked && isSelected($0.range) }.map(\.token)
+    }
+
+    /// Calls `body` on the next read that is not blocked, and removes it if `body` returns true.
     ///
     /// Returns false if no read could advance.
-    mutating func step(
-        isUrgent: (LongRead) -> Bool,
-        _ body: (inout RangeAnswer) -> Bool
-    ) -> Bool {
+    mutating func step(_ body: (inout RangeAnswer) -> Bool) -> Bool {
         var preparing = 0
         let ready = self.ranges.indices.filter { place in
-            if self.ranges[place].range.isComparing { return true }
-            guard self.ranges[place].isFlowing else {
-                preparing += 1
-                return preparing <= Self.preparingMax
-            }
-            return !self.ranges[place].isBlocked || isUrgent(self.ranges[place].range)
+            if self.ranges[place].isBlocked { return false }
+            if self.ranges[place].isFlowing || self.ranges[place].range.isComparing { return true }
+            preparing += 1
+            return preparing <= Self.preparingMax
         }
         guard let place = ready.first(where: { $0 > self.turn }) ?? ready.first else {
             return false

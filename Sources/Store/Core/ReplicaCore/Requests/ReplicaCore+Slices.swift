@@ -41,25 +41,40 @@ extension ReplicaCore {
 
     /// Turns backpressure on or off for a chunked response.
     ///
-    /// It takes effect after `Effects.remainder`. A blocked response still advances if a compaction
-    /// or a snapshot installation waits for it, so that a slow client cannot delay those.
+    /// Call it only after `Effects.remainder`. A compaction or a received snapshot waits for a blocked
+    /// response, so the server must in time unblock or cancel those in `delayingAnswers`.
     public func blockAnswer(_ token: UInt64, _ isBlocked: Bool) {
         if !isBlocked { self.wantsTurn = true }
         self.chores.ranges.block(token, isBlocked)
     }
 
+    /// Whether a compaction or a received snapshot waits for reads or watchers, blocked or not.
+    public var isWaitingForClients: Bool {
+        self.snapshots.isRestored || self.keyspace.compactionWaitsForWatchers
+            || self.chores.ranges.areTouched(byCompactionAt: self.keyspace.compacting ?? 0)
+    }
+
+    /// The blocked responses that a compaction or a received snapshot waits for.
+    public var delayingAnswers: [UInt64] {
+        let (isReplaced, compacting) = (self.snapshots.isRestored, self.keyspace.compacting ?? 0)
+        return self.chores.ranges.blocked { isReplaced || $0.isTouched(byCompactionAt: compacting) }
+    }
+
+    /// Limits the size of the next chunks of all responses; one row may exceed it.
+    public func limitChunks(to bytes: Int) {
+        precondition(bytes > 0, "chunks of \(bytes) bytes")
+        self.chores.ranges.chunkBytesMax = bytes
+    }
+
     func rangeStep() {
         guard !self.chores.ranges.isEmpty else { return }
-        let (isReplaced, compacting) = (self.snapshots.isRestored, self.keyspace.compacting ?? 0)
-        let hasStepped = self.chores.ranges.step(
-            isUrgent: { isReplaced || $0.isTouched(byCompactionAt: compacting) },
-            self.step
-        )
+        let chunkBytesMax = self.chores.ranges.chunkBytesMax
+        let hasStepped = self.chores.ranges.step { self.step(&$0, chunkBytesMax: chunkBytesMax) }
         if hasStepped, !self.chores.ranges.isEmpty { self.out.hasMore = true }
     }
 
     /// Advances a chunked response by one step; true when it is complete.
-    private func step(_ answer: inout RangeAnswer) -> Bool {
+    private func step(_ answer: inout RangeAnswer, chunkBytesMax: Int) -> Bool {
         let start = self.answers.bytes.count
         var slice = self.slice
         if case .measuring(var ahead, var bytes) = answer.phase {
@@ -67,8 +82,9 @@ extension ReplicaCore {
             answer.phase = .flowing
             let piece = self.keyspace.measureStep(&ahead, limit: slice, scratch: &self.answers)
             bytes += piece.bytes
+            answer.sortingBytes = max(answer.sortingBytes, ahead.sortingBytes)
             if piece.isDone {
-                self.out.remainder = (answer.token, bytes)
+                self.out.remainder = (answer.token, bytes, answer.sortingBytes)
             } else {
                 answer.phase = .measuring(ahead, bytes: bytes)
             }
@@ -77,6 +93,7 @@ extension ReplicaCore {
         // Stream in smaller chunks: any number of responses may be streaming, each with a chunk in
         // memory.
         if answer.isFlowing { slice.bytes = max(1, slice.bytes / 8 * 3) }
+        slice.bytes = min(slice.bytes, chunkBytesMax)
         do throws(EtcdError) {
             let isDone = try self.deferringRows(of: answer.token) { writer throws(EtcdError) in
                 try self.keyspace.readStep(&answer.range, limit: slice, into: &writer)
@@ -111,10 +128,11 @@ extension ReplicaCore {
                 return self.stop(.databaseMismatch("the received database is damaged: \(error)"))
             }
         }
-        guard self.snapshots.isRestored, self.chores.ranges.isEmpty else {
+        guard self.snapshots.isRestored else {
             self.out.hasMore = true
             return
         }
+        guard self.chores.ranges.isEmpty else { return }
         var image: KeyspaceImage<Store>?
         swap(&image, &self.snapshots.restoring)
         self.snapshots.isRestored = false

@@ -19,6 +19,7 @@ struct Call {
     let isRedirectable: Bool
     /// Whether another member made it, which counts it, and looks for the leader if this one is none.
     let isPeers: Bool
+    let connection: ResponseBudget.Connection
     let caller: Caller
     let way: CallWay
 }
@@ -59,11 +60,11 @@ enum CallWay {
         }
     }
 
-    /// Whether there is a value in `pieces`, without the allocation of its box.
-    var takesPieces: Bool {
+    /// Has the port hold a share of the budget until the response has left.
+    func hold(_ share: ResponseShare) {
         switch self {
-        case .grpc: true
-        case .other(let outlet): outlet.pieces != nil
+        case .grpc(let call): call.hold(share)
+        case .other(let outlet): outlet.hold(share)
         }
     }
 
@@ -95,6 +96,7 @@ protocol CallOutlet: AnyObject {
     func finish(_ result: Result<ByteBuffer, GRPCError>)
     func succeed(_ response: ResponseBytes)
     func onCancel(_ body: @escaping () -> Void)
+    func hold(_ share: ResponseShare)
 }
 
 extension CallOutlet {
@@ -131,6 +133,8 @@ protocol StreamOutlet {
     func fail(_ error: GRPCError)
     func pauseReading()
     func resumeReading()
+    /// Holds a share of the budget until the stream's output has left.
+    func hold(_ share: ResponseShare)
 }
 
 extension StreamOutlet {

@@ -88,6 +88,7 @@ final class CountedStream: StreamOutlet, StreamHandler {
     func fail(_ error: GRPCError) { self.outlet.fail(error) }
     func pauseReading() { self.outlet.pauseReading() }
     func resumeReading() { self.outlet.resumeReading() }
+    func hold(_ share: ResponseShare) { self.outlet.hold(share) }
 }
 
 extension Member {

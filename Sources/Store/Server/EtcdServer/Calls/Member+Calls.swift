@@ -42,6 +42,7 @@ extension Member {
             demandsLeader: context.metadata.demandsLeader,
             isRedirectable: self.noteAttempt(context, request) == .redirect,
             isPeers: behalf != nil,
+            connection: context.connection,
             caller: behalf ?? self.caller(context),
             way: way
         )
@@ -129,6 +130,7 @@ extension Member {
     /// Has the core answer a call.
     func ask(_ request: ReplicaRequest, for call: Call) {
         let token = self.pending.add(.call(call), isRedirectable: call.isRedirectable)
+        if request.readsKeys { self.pending.setRead(token, PendingCalls.Read(request: request)) }
         self.core.request(token, request, by: call.caller)
         self.scheduleTurn()
     }

@@ -11,7 +11,11 @@ struct LongAnswer {
     var outlet: (any PieceOutlet)?
     /// How many bytes the outlet has yet to get.
     var missingBytes = 0
-    var backlog: AnswerBacklog.Share?
+    /// Its part of the budget, which covers `sortingBytes` and the latest piece.
+    var share: ResponseShare?
+    var sortingBytes = 0
+    /// Whether the share covers all of the rest instead, so that it need not wait for the client.
+    var isBuffered = false
 }
 
 /// Long answers, which the core makes as fast as their connections take them.
@@ -28,30 +32,49 @@ extension Member {
         call.way.onCancel(on: self.loop) { self.giveUp(token) }
     }
 
-    /// Begins to send an answer whose length has become known.
-    func beginSending(_ token: UInt64, remainder: Int) {
+    /// Begins to send an answer whose length has become known, if there is room for it.
+    func beginSending(_ token: UInt64, remainder: Int, sortingBytes: Int) {
         guard case .call(let call)? = self.pending.waiter(token), let outlet = call.way.pieces,
             let buffered = self.longAnswers[token]?.buffered
         else { return }
         let length = buffered.count + remainder
-        let backlog = AnswerBacklog.Share(of: self.answerBacklog)
-        self.longAnswers[token] = LongAnswer(outlet: outlet, missingBytes: length, backlog: backlog)
-        // The port keeps this closure, and so the share, for as long as it keeps the answer's bytes.
-        outlet.begin(length: length) {
-            backlog.unblock()
-            self.core.blockAnswer(token, false)
-            self.scheduleTurn()
+        var answer = LongAnswer(outlet: outlet, missingBytes: length, sortingBytes: sortingBytes)
+        switch self.findRoom(for: token, bytes: buffered.count + sortingBytes) {
+        case .uncounted: break
+        case .admitted(let share): answer.share = share
+        case .postponed: return
         }
+        self.longAnswers[token] = answer
+        outlet.begin(length: length) { self.resume(answer: token) }
         // The port may have refused the length.
         guard call.way.isOpen else { return self.giveUp(token) }
         self.send(buffered, outlet, token)
     }
 
-    private func send(_ piece: ResponseBytes, _ outlet: any PieceOutlet, _ token: UInt64) {
-        let backlog = self.longAnswers[token]?.backlog
-        guard backlog?.admit(piece.count) != false else {
-            return self.giveUp(token, self.status(.compacted))
+    private func resume(answer token: UInt64) {
+        guard let answer = self.longAnswers[token], !answer.isBuffered else { return }
+        guard let share = answer.share else { return self.unblock(token) }
+        self.budget.awaitNextChunk(share) { self.unblock(token) }
+    }
+
+    private func unblock(_ token: UInt64) {
+        self.core.blockAnswer(token, false)
+        self.scheduleTurn()
+    }
+
+    /// Called while a compaction or a received snapshot waits for a blocked answer.
+    func hurry(answer token: UInt64, isOverdue: Bool) {
+        guard let answer = self.longAnswers[token], let share = answer.share else { return }
+        if answer.missingBytes <= self.budget.room / 2 {
+            self.budget.grow(share, by: answer.missingBytes)
+            self.longAnswers[token]?.isBuffered = true
+            self.unblock(token)
+        } else if isOverdue || share.isStalled {
+            self.giveUp(token, .unreadResponse)
         }
+    }
+
+    private func send(_ piece: ResponseBytes, _ outlet: any PieceOutlet, _ token: UInt64) {
         self.counts.sentBytes &+= piece.count
         self.longAnswers[token]?.missingBytes -= piece.count
         // The core may take further steps that add nothing; the call ends with the last of them.
@@ -60,9 +83,11 @@ extension Member {
             return
         }
         outlet.send(piece)
-        guard !outlet.isWritable else { return }
-        backlog?.block()
-        self.core.blockAnswer(token, true)
+        guard let answer = self.longAnswers[token], !answer.isBuffered else { return }
+        if let share = answer.share {
+            self.budget.resize(share, to: answer.sortingBytes + piece.count)
+        }
+        if !outlet.isWritable { self.core.blockAnswer(token, true) }
     }
 
     /// Ends a call with the last piece of its answer.
@@ -73,13 +98,19 @@ extension Member {
         }
         self.countSent(bytes: last.count, call.method)
         self.noteEnd(of: call, .ok)
-        outlet.send(answer.missingBytes == 0 ? answer.buffered : last)
+        let piece = answer.missingBytes == 0 ? answer.buffered : last
+        if let share = answer.share, !answer.isBuffered {
+            self.budget.resize(share, to: piece.count)
+        }
+        outlet.send(piece)
     }
 
-    private func giveUp(_ token: UInt64, _ error: GRPCError = .callerLeft) {
+    func giveUp(_ token: UInt64, _ error: GRPCError = .callerLeft) {
         guard case .call(let call)? = self.pending.take(token) else { return }
         self.longAnswers[token] = nil
         self.core.cancel(token)
+        // A compaction may have waited for it.
+        self.scheduleTurn()
         self.refuse(call, error)
     }
 

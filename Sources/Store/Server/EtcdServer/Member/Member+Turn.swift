@@ -19,6 +19,7 @@ extension Member {
         defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
         let holdsWrites = self.postponeWritesIfGathering()
+        self.core.limitChunks(to: self.budget.chunkBytesMax)
         self.core.flush(into: &self.effects, holdsWrites: holdsWrites) {
             self.pending.isRedirectable($0)
         }
@@ -37,8 +38,8 @@ extension Member {
         if self.effects.replacesV2 { self.v2.endWatches() }
         self.v2.tell(self.effects.v2Changes, at: self)
         self.answer()
-        if let (token, bytes) = self.effects.remainder {
-            self.beginSending(token, remainder: bytes)
+        if let (token, bytes, sortingBytes) = self.effects.remainder {
+            self.beginSending(token, remainder: bytes, sortingBytes: sortingBytes)
         }
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }
@@ -52,6 +53,7 @@ extension Member {
         if let reason = self.effects.stop { self.stop(because: reason) }
         if self.effects.hasMore { self.scheduleNextTurn() }
         if self.core.wantsTurn { self.scheduleTurn() }
+        self.scheduleSlowClientCheck()
         self.setAlarm()
     }
 
@@ -72,8 +74,7 @@ extension Member {
 
     private func answer() {
         guard !self.effects.replies.isEmpty else { return }
-        // One buffer for all answers of the turn; each answer is a slice of it.
-        let bytes = ByteBuffer(bytes: self.effects.bytes)
+        let bytes = TurnOutput(self.effects.bytes)
         for reply in self.effects.replies {
             let message = self.message(of: reply, in: bytes)
             if case .part = reply.result {
@@ -81,6 +82,10 @@ extension Member {
                 continue
             }
             let begun = self.takeLongAnswer(reply.token)
+            let unsent = (begun?.buffered.count ?? 0) + message.count
+            if unsent > ResponseBudget.uncountedBytesMax, case .message = reply.result {
+                if case .postponed = self.findRoom(for: reply.token, bytes: unsent) { continue }
+            }
             switch self.pending.take(reply.token) {
             case .call(let call)?: self.answer(call, reply.result, message, after: begun)
             case .closure(let body)?: body(Self.outcome(reply.result, message, after: begun))
@@ -90,12 +95,11 @@ extension Member {
     }
 
     /// Empty for a reply that has no bytes.
-    private func message(of reply: Reply, in bytes: ByteBuffer) -> ResponseBytes {
+    private func message(of reply: Reply, in bytes: TurnOutput) -> ResponseBytes {
         switch reply.result {
         case .failed, .forward: return ResponseBytes()
         case .message(let range), .part(let range):
-            // The range lies within the buffer it was written for.
-            let written = bytes.getSlice(at: range.lowerBound, length: range.count) ?? ByteBuffer()
+            let written = bytes[range]
             guard !self.effects.deferredRows.isEmpty else { return ResponseBytes(written) }
             return ResponseBytes(
                 written,
@@ -138,18 +142,16 @@ extension Member {
     private func tellWatchers() {
         let told = self.core.keyspace.watchMessages.messages
         guard !told.isEmpty else { return }
-        let bytes = ByteBuffer(bytes: self.core.keyspace.watchMessages.bytes)
-        for message in told {
-            guard let stream = self.watchStreams[message.stream],
-                let slice = bytes.getSlice(
-                    at: message.range.lowerBound,
-                    length: message.range.count
-                )
-            else { continue }
-            let events = SharedBytes(message.events, count: message.eventBytes)
-            stream.send(slice, events.count > 0 ? events : nil)
-        }
+        self.send(watchMessages: told, TurnOutput(self.core.keyspace.watchMessages.bytes))
         self.core.keyspace.watchMessages.removeAll()
+    }
+
+    private func send(watchMessages: [WatchMessages.Message], _ bytes: TurnOutput) {
+        for message in watchMessages {
+            let events = SharedBytes(message.events, count: message.eventBytes)
+            self.watchStreams[message.stream]?
+                .send(bytes[message.range], events.count > 0 ? events : nil)
+        }
     }
 
     // The database.

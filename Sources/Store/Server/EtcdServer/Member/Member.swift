@@ -45,7 +45,8 @@ final class Member {
     let pacer: LoopPacer
     /// Answers that come in pieces, by their tokens.
     var longAnswers: [UInt64: LongAnswer] = [:]
-    let answerBacklog = AnswerBacklog()
+    let budget: ResponseBudget
+    var slowClients = SlowClientCheck()
     var pending = PendingCalls()
     /// When the log last told of a slow call, and of how many it has not told since.
     var slowCalls = (toldAt: Int64(0), untold: 0)
@@ -118,6 +119,7 @@ final class Member {
         )
         self.forwardSlots = ForwardSlots(descriptors.forwards, on: loop)
         self.pacer = try LoopPacer(on: loop)
+        self.budget = ResponseBudget(on: loop)
         self.database = parts.database
         self.disk = parts.disk
         self.directory = parts.directory
@@ -165,6 +167,7 @@ final class Member {
         self.scheduleTurn()
         self.awaitReadiness()
         self.scrub()
+        self.followFreeMemory()
     }
 
     // Time.

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ReplicaCore
 
 /// Who waits for the answers of the core: tokens are slots with a generation, nothing is hashed.
 struct PendingCalls {
@@ -15,10 +16,18 @@ struct PendingCalls {
         case forward(UInt64)
     }
 
+    /// What a read needs in case its response finds no room.
+    struct Read {
+        let request: ReplicaRequest
+        /// The room that it has waited for.
+        var share: ResponseShare?
+    }
+
     private struct Slot {
         var generation: UInt32 = 0
         var isRedirectable = false
         var waiter: Waiter?
+        var read: Read?
     }
 
     private var slots: [Slot] = []
@@ -42,6 +51,15 @@ struct PendingCalls {
     /// Who waits under a token; nil when the token is out of date.
     func waiter(_ token: UInt64) -> Waiter? { self.slot(token).flatMap { self.slots[$0].waiter } }
 
+    mutating func setRead(_ token: UInt64, _ read: Read) {
+        if let slot = self.slot(token) { self.slots[slot].read = read }
+    }
+
+    mutating func takeRead(_ token: UInt64) -> Read? {
+        guard let slot = self.slot(token) else { return nil }
+        return self.slots[slot].read.take()
+    }
+
     func isRedirectable(_ token: UInt64) -> Bool {
         self.slot(token).map { self.slots[$0].isRedirectable } ?? false
     }
@@ -59,6 +77,7 @@ struct PendingCalls {
         guard let slot = self.slot(token), let waiter = self.slots[slot].waiter.take() else {
             return nil
         }
+        self.slots[slot].read = nil
         self.slots[slot].generation &+= 1
         self.free.append(UInt32(slot))
         return waiter

@@ -11,7 +11,7 @@ import StorePlatform
 extension Metric {
     static let all: [Metric] = [
         Self.server, Self.requests, Self.keyspace, Self.disk, Self.network, Self.snapshots,
-        Self.calls, Self.process,
+        Self.calls, Self.responses, Self.process,
     ].flatMap(\.self)
 
     private static let server: [Metric] = [
@@ -447,6 +447,24 @@ extension Metric {
         ),
     ]
 
+    /// etcd has none of these.
+    private static let responses: [Metric] = [
+        Metric(.gauge, "tern_response_budget_bytes", "The memory budget for unsent responses.") {
+            $0.budget.bytesMax
+        },
+        Metric(.gauge, "tern_response_budget_used_bytes", "The part of that budget in use.") {
+            $0.budget.usedBytes
+        },
+        Metric(.gauge, "tern_response_budget_waiting_reads", "Reads that wait for room.") {
+            $0.budget.waitingCount
+        },
+        Metric(
+            .counter,
+            "tern_response_budget_ended_reads_total",
+            "Stalled reads that were ended to make room."
+        ) { $0.budget.endedCount },
+    ]
+
     private static let process: [Metric] = [
         Metric(
             .counter,
@@ -461,10 +479,10 @@ extension Metric {
             each: { [Series(seconds: $0.counts.startTime)] }
         ),
         Metric(.gauge, "process_resident_memory_bytes", "Resident memory size.") { _ in
-            OwnUsage.memory.resident
+            OwnMemory().resident
         },
         Metric(.gauge, "process_virtual_memory_bytes", "Virtual memory size.") { _ in
-            OwnUsage.memory.virtual
+            OwnMemory().virtual
         },
         Metric(.gauge, "process_open_fds", "Open file descriptors.") { _ in OwnUsage.openFiles },
         Metric(.gauge, "process_max_fds", "Maximum number of open file descriptors.") { _ in

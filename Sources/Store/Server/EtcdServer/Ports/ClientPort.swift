@@ -64,6 +64,7 @@ final class ClientPort: Sendable {
                     }
                     .limited(by: limit)
                     .bind(listeningOn: url).wait()
+                if !url.isUnix { Self.limitUnsentBytes(channel) }
                 listeners.append(channel)
             } catch {
                 ClientPort(listeners: listeners).close()
@@ -91,6 +92,14 @@ final class ClientPort: Sendable {
             .serverChannelOption(.autoRead, value: false)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.writeBufferWaterMark, value: GRPCServer.writeBufferWaterMark)
+    }
+
+    /// Keeps the kernel from queueing megabytes for a slow client, which would hide its progress.
+    ///
+    /// Accepted sockets inherit the option. A kernel without it serves them all the same.
+    private static func limitUnsentBytes(_ listener: any Channel) {
+        let option = NIOBSDSocket.Option(rawValue: TCP_NOTSENT_LOWAT)
+        try? listener.setOption(.tcpOption(option), value: 256 << 10).wait()
     }
 
     func serve() {

@@ -66,6 +66,7 @@ final class ClientService {
         var router = self.router
         router.isSecure = TLSHandler.of(channel) != nil
         router.commonName = TLSHandler.of(channel)?.commonName
+        router.connection = ObjectIdentifier(channel)
         return router
     }
 

@@ -20,4 +20,5 @@ extension ServerCallReference: PieceOutlet {}
 
 extension GRPCServerStream: StreamOutlet {
     func succeed() { self.finish() }
+    func hold(_ share: ResponseShare) { self.call.hold(share) }
 }

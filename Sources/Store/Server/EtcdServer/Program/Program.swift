@@ -10,7 +10,7 @@ public enum Program {
         Signals.exitAtTerminationAsProcessOne()
         Signals.unblock([Signals.terminate, Signals.interrupt])
         Limits.raiseOpenFiles()
-        AddressSpace.conserve()
+        Allocator.configure(hasAddressSpaceLimit: AddressSpace.limit != nil)
         let arguments = Array(CommandLine.arguments.dropFirst())
         do throws(ProgramError) {
             switch try CommandLineFlags.parse(arguments) {
@@ -63,15 +63,16 @@ public enum Program {
 
     /// Names the database in whatever is said last when it cannot be read, and what to do then.
     private static func blameDatabase(_ path: String, _ logger: Logger) {
-        DatabaseFailure.handle { reason in
+        let moreMemory = "allow it more (ulimit -d or -v, LimitDATA or LimitAS)"
+        DatabaseFailure.handle { reason, lacksMemory in
+            if lacksMemory {
+                Self.die(logger, "out of memory", "\(path): \(reason); \(moreMemory)")
+            }
             let remedy = "if the file is damaged, \(StopReason.damageRemedy)"
             Self.die(logger, "the database cannot be read", "\(path): \(reason); \(remedy)")
         }
-        // A failed allocation traps too.
-        let memory =
-            AddressSpace.limit == nil ? "" : "first try a higher ulimit -v or LimitAS; otherwise, "
         Signals.adviseAtTraps(
-            "\(memory)if this happens at every start, \(path) is damaged: \(StopReason.replacement)"
+            "if this happens at every start, \(path) is damaged: \(StopReason.replacement)"
         )
     }
 

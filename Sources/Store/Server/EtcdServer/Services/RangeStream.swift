@@ -17,6 +17,8 @@ final class RangeStream: StreamHandler {
     private var asked = RangeRequest()
     private var isClosed = false
     private var isDue = false
+    /// Its part of the budget, from the first piece that counts.
+    private var share: ResponseShare?
 
     init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
@@ -70,6 +72,9 @@ final class RangeStream: StreamHandler {
     private func advance() {
         self.isDue = false
         guard self.stream.isWritable, var range = self.range.take() else { return }
+        let start = range
+        var limit = self.member.core.slice
+        limit.bytes = min(limit.bytes, self.member.budget.chunkBytesMax)
         var piece = WireWriter()
         let isLast: Bool
         let rows: DeferredRows?
@@ -79,18 +84,47 @@ final class RangeStream: StreamHandler {
             try core.rights(of: self.caller)?.read(self.asked.key, self.asked.rangeEnd)
             (isLast, rows) = try core.keyspace.deferringRows(of: &piece) {
                 writer throws(EtcdError) in
-                try core.keyspace.rangeStep(&range, limit: core.slice, into: &writer)
+                try core.keyspace.rangeStep(&range, limit: limit, into: &writer)
             }
         } catch {
             return self.stream.fail(self.member.status(error))
         }
-        if !piece.bytes.isEmpty {
-            self.send(ResponseBytes(ByteBuffer(bytes: piece.bytes), lacking: rows))
+        let response = ResponseBytes(ByteBuffer(bytes: piece.bytes), lacking: rows)
+        guard self.findRoom(for: response.count) else {
+            return self.postpone(start, bytes: response.count)
         }
+        if response.count > 0 { self.send(response) }
         guard !isLast else { return self.stream.succeed() }
         guard !self.isClosed else { return }
         self.range = range
         self.becameWritable()
+    }
+
+    private func findRoom(for bytes: Int) -> Bool {
+        if let share = self.share {
+            self.member.budget.resize(share, to: bytes)
+        } else if bytes > ResponseBudget.uncountedBytesMax {
+            let connection = self.stream.context.connection
+            guard let share = self.member.budget.admit(bytes, on: connection) else { return false }
+            self.hold(share)
+        }
+        return true
+    }
+
+    private func postpone(_ range: StreamedRange, bytes: Int) {
+        self.member.budget.wait(for: bytes, on: self.stream.context.connection) {
+            !self.isClosed
+        } then: { share in
+            self.hold(share)
+            (self.range, self.isDue) = (range, true)
+            self.member.pacer.afterPoll(self.advance)
+        }
+        self.member.scheduleSlowClientCheck()
+    }
+
+    private func hold(_ share: ResponseShare) {
+        self.share = share
+        self.stream.hold(share)
     }
 
     /// Wraps a RangeResponse in the stream's message.
@@ -103,15 +137,18 @@ final class RangeStream: StreamHandler {
         self.stream.send(message)
     }
 
-    /// The next piece waits until the loop has polled its sockets.
+    /// The next piece waits for room, and until the loop has polled its sockets.
     func becameWritable() {
-        guard !self.isDue, self.range != nil else { return }
+        guard !self.isDue, self.range != nil, self.stream.isWritable else { return }
         self.isDue = true
-        self.member.pacer.afterPoll(self.advance)
+        let resume = { self.member.pacer.afterPoll(self.advance) }
+        guard let share = self.share else { return resume() }
+        self.member.budget.awaitNextChunk(share, then: resume)
     }
 
     func closed(_ error: GRPCError?) {
         self.isClosed = true
         self.range = nil
+        self.share = nil
     }
 }

@@ -9,13 +9,19 @@ import ReplicaCore
 /// One stream of watches: requests go to the core, what the core tells goes out.
 ///
 /// While the client takes nothing, the core is told so and keeps no messages for the stream; its
-/// watchers read on from the store afterwards.
+/// watchers read on from the store afterwards. Only if a compaction would delete their events first
+/// does the stream buffer them.
 final class WatchStream: StreamHandler {
+    private static let bufferedBytesMax = 8 << 20
+
     private let member: Member
     private let stream: any StreamOutlet
     private let number: UInt64
     private var leaderBound: UInt64?
     private var isBlocked = false
+    /// Made when a compaction first waits for the stream.
+    private var share: ResponseShare?
+    private var isBuffering = false
 
     init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
@@ -47,7 +53,34 @@ final class WatchStream: StreamHandler {
 
     func send(_ message: ByteBuffer, _ events: SharedBytes?) {
         if let events { self.stream.send(message, events) } else { self.stream.send(message) }
+        if self.isBuffering, let share = self.share {
+            self.member.budget.grow(share, by: message.readableBytes + (events?.count ?? 0))
+            if self.hasRoom(in: share) { return }
+        }
         if !self.isBlocked, !self.stream.isWritable { self.block(true) }
+    }
+
+    /// Called while a compaction waits for this blocked stream.
+    func hurry(isOverdue: Bool) {
+        let share = self.share ?? self.makeShare()
+        if self.hasRoom(in: share) {
+            self.isBuffering = true
+            self.block(false)
+        } else if isOverdue || share.isStalled {
+            self.member.core.blockStream(self.number, true, delaysCompaction: false)
+        }
+    }
+
+    private func makeShare() -> ResponseShare {
+        let share = self.member.budget.shareForWatch()
+        self.share = share
+        self.stream.hold(share)
+        return share
+    }
+
+    private func hasRoom(in share: ResponseShare) -> Bool {
+        let budget = self.member.budget
+        return budget.bytes(of: share) < Self.bufferedBytesMax && 2 * budget.room > budget.bytesMax
     }
 
     /// Ends the stream because the member ends.
@@ -56,12 +89,14 @@ final class WatchStream: StreamHandler {
     }
 
     func becameWritable() {
+        self.isBuffering = false
+        if let share = self.share { self.member.budget.resize(share, to: 0) }
         if self.isBlocked { self.block(false) }
     }
 
     private func block(_ isBlocked: Bool) {
         self.isBlocked = isBlocked
-        self.member.core.blockStream(self.number, isBlocked)
+        self.member.core.blockStream(self.number, isBlocked, delaysCompaction: true)
         if !isBlocked { self.member.scheduleTurn() }
     }
 

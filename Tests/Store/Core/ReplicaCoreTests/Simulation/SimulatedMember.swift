@@ -221,7 +221,7 @@ final class SimulatedMember {
             self.snapshots.append((message, rows.exported()))
         }
         for reply in self.effects.replies { self.take(reply) }
-        if self.blocksAnswers, let (token, bytes) = self.effects.remainder {
+        if self.blocksAnswers, let (token, bytes, _) = self.effects.remainder {
             self.blockedLengths.append((self.parts[token]?.count ?? 0) + bytes)
             core.blockAnswer(token, true)
         }

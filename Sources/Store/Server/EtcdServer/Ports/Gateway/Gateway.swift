@@ -7,6 +7,8 @@ import NIOHTTP1
 
 /// Makes calls of JSON that is posted below `/v3/`, as etcd's gRPC gateway does.
 final class Gateway {
+    private typealias Origin = (peer: String, connection: ResponseBudget.Connection)
+
     let member: any MemberAccess
     let dialect: JSONDialect
     private var routes: [String: (route: GatewayRoute, method: Method)] = [:]
@@ -23,35 +25,40 @@ final class Gateway {
     }
 
     /// Takes a request on; nil when its path is none of the gateway's.
-    func serve(_ request: HTTPRequest, _ reply: HTTPReply) -> (any HTTPReader)? {
+    func serve(
+        _ request: HTTPRequest,
+        on connection: ResponseBudget.Connection,
+        _ reply: HTTPReply
+    ) -> (any HTTPReader)? {
         guard let root = ["/v3/", "/v3beta/"].first(where: request.path.hasPrefix) else {
             return nil
         }
         guard let (route, method) = self.routes["/v3/" + request.path.dropFirst(root.count)] else {
             return BodilessReader { reply.send(self.dialect.notFound) }
         }
+        let origin = Origin(peer: request.peer, connection: connection)
         if request.asksForWebSocket {
             return BodilessReader {
                 self.upgrade(request, reply) {
-                    self.open(route, method, $0, from: request.peer, $1)
+                    self.open(route, method, $0, from: origin, $1)
                 }
             }
         }
         guard request.method == .POST else {
             return BodilessReader { reply.send(self.dialect.notPosted) }
         }
-        return self.open(route, method, request.headers, from: request.peer, reply)
+        return self.open(route, method, request.headers, from: origin, reply)
     }
 
     private func open(
         _ route: GatewayRoute,
         _ method: Method,
         _ headers: HTTPHeaders,
-        from peer: String,
+        from origin: Origin,
         _ reply: any ResponseWriter
     ) -> any HTTPReader {
         do throws(GRPCError) {
-            let context = try Self.context(of: headers, from: peer, method.shape)
+            let context = try Self.context(of: headers, from: origin, method.shape)
             guard case .stream = method.serving else {
                 return GatewayCall(self, route, method, context, reply)
             }
@@ -63,7 +70,7 @@ final class Gateway {
 
     private static func context(
         of headers: HTTPHeaders,
-        from peer: String,
+        from origin: Origin,
         _ shape: RPCShape
     ) throws(GRPCError) -> CallContext {
         var metadata = GRPCMetadata()
@@ -87,7 +94,8 @@ final class Gateway {
             path: shape.path,
             metadata: metadata,
             deadline: deadline,
-            peer: peer
+            peer: origin.peer,
+            connection: origin.connection
         )
     }
 

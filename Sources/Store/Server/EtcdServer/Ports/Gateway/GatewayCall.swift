@@ -20,6 +20,8 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     private var output: GatewayOutput?
     /// Bytes that are yet to come of an answer in pieces.
     private var missingBytes = 0
+    /// Passed on to the output, or released with a short response.
+    private var share: ResponseShare?
 
     init(
         _ gateway: Gateway,
@@ -88,6 +90,15 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
         if self.isOpen { self.cancelled = body } else { body() }
     }
 
+    func hold(_ share: ResponseShare) {
+        guard self.isOpen else { return }
+        self.share = share
+        share.onEnd(on: self.gateway.member.loop) { [weak self] in
+            self?.reply.abort()
+            self?.giveUp(.unreadResponse)
+        }
+    }
+
     func finish(_ result: Result<ByteBuffer, GRPCError>) {
         guard self.isOpen else { return }
         self.close()
@@ -107,13 +118,14 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     }
 
     private func respond(_ result: GatewayEncoder.Text) {
+        defer { self.share = nil }
         switch result {
         case .success(let text) where text.count < GatewayOutput.stepBytes:
             self.reply.send(self.gateway.dialect.response(text))
         case .success(let text):
             let output = self.beginOutput(textBytes: text.count)
             output.send(text: text)
-            output.then(self.reply.end)
+            output.end()
         case .failure(let error): self.reply.send(self.gateway.dialect.response(to: error))
         }
     }
@@ -121,14 +133,14 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     private func beginOutput(textBytes: Int?) -> GatewayOutput {
         self.reply.begin(self.gateway.dialect.response([]), length: textBytes)
         let output = GatewayOutput(self.gateway, self.route.response, self.reply, hasLines: false)
+        output.share = self.share.take()
         self.output = output
         return output
     }
 
     // An answer in pieces.
 
-    /// Only the pieces of a range consist of whole fields, which can be encoded by themselves.
-    var pieces: (any PieceOutlet)? { self.method.shape.path == RPC.range ? self : nil }
+    var pieces: (any PieceOutlet)? { self }
 
     var isWritable: Bool { self.output?.isWritable ?? false }
 
@@ -141,9 +153,9 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     func send(_ piece: ByteBuffer) {
         guard self.isOpen, let output = self.output else { return }
         self.missingBytes -= piece.readableBytes
-        output.send(piece, endsMessage: self.missingBytes == 0)
+        output.send(piece: piece, isLast: self.missingBytes == 0)
         guard self.missingBytes == 0 else { return }
         self.close()
-        output.then(self.reply.end)
+        output.end()
     }
 }

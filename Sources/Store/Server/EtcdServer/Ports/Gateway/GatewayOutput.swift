@@ -11,8 +11,7 @@ final class GatewayOutput {
     private static let encodingCost = 8
 
     private enum Item {
-        /// Whole fields of the current message.
-        case fields(ByteBuffer)
+        case part(MessageSplitter.Part)
         case blocks(ArraySlice<[UInt8]>)
         case text(ArraySlice<UInt8>)
         case messageEnd
@@ -21,12 +20,17 @@ final class GatewayOutput {
 
     /// Called when there is room after `isWritable` was false.
     var onWritable: (() -> Void)?
+    /// Held until the response has ended.
+    var share: ResponseShare? {
+        didSet { self.share?.noteOutput(sentBytes: 0, hasUnsent: !self.reply.isWritable) }
+    }
     private let encoder: GatewayEncoder
     private let pacer: LoopPacer
     private let schema: MessageSchema
     private let reply: any ResponseWriter
     private let hasLines: Bool
     private var queue = CircularBuffer<Item>()
+    private var splitter: MessageSplitter
     private var joiner = JSONJoiner()
     private var isInMessage = false
     /// Text that has not been handed to the connection; a short line leaves in one chunk.
@@ -40,22 +44,29 @@ final class GatewayOutput {
         self.encoder = gateway.encoder
         self.pacer = gateway.member.pacer
         self.schema = schema
+        self.splitter = MessageSplitter(schema)
         self.reply = reply
         self.hasLines = hasLines
     }
 
     var isWritable: Bool { self.queue.isEmpty && !self.isWaiting && self.reply.isWritable }
 
-    /// Sends a message, or the next whole fields of one.
-    func send(_ fields: ByteBuffer, endsMessage: Bool) {
-        self.queue.append(.fields(fields))
-        if endsMessage { self.queue.append(.messageEnd) }
+    func send(_ message: ByteBuffer) {
+        self.queue.append(contentsOf: [self.item(fields: message), .messageEnd])
+        self.advance()
+    }
+
+    /// Sends the next piece of a long message.
+    func send(piece: ByteBuffer, isLast: Bool) {
+        guard let parts = try? self.splitter.split(piece) else { return self.reply.abort() }
+        self.queue.append(contentsOf: parts.map(Item.part))
+        if isLast { self.queue.append(.messageEnd) }
         self.advance()
     }
 
     /// Sends a message whose last fields are shared with others.
     func send(_ start: ByteBuffer, endingWith blocks: ArraySlice<[UInt8]>) {
-        self.queue.append(contentsOf: [.fields(start), .blocks(blocks), .messageEnd])
+        self.queue.append(contentsOf: [self.item(fields: start), .blocks(blocks), .messageEnd])
         self.advance()
     }
 
@@ -69,6 +80,16 @@ final class GatewayOutput {
         self.queue.append(.action(action))
         self.advance()
     }
+
+    /// Ends the response behind everything that was sent.
+    func end() {
+        self.then { [unowned self] in
+            self.share = nil
+            self.reply.end()
+        }
+    }
+
+    private func item(fields: ByteBuffer) -> Item { .part(.fields(fields, self.schema)) }
 
     /// Goes on after a wait.
     func resume() {
@@ -92,14 +113,18 @@ final class GatewayOutput {
             }
         }
         self.flush()
+        self.share?.noteOutput(sentBytes: 0, hasUnsent: !self.reply.isWritable)
     }
 
     private func step(_ item: Item) {
         switch item {
-        case .fields(let fields):
+        case .part(.fields(let fields, let schema)):
             self.pacer.spend(min(fields.readableBytes, 2 * Self.stepBytes) * Self.encodingCost)
             self.isWaiting = true
-            self.encoder.encode(fields, self.schema, self.encoded)
+            self.encoder.encode(fields, schema, self.encoded)
+        case .part(.fieldStart(let name, let isRepeated)):
+            self.gathered.writeString(self.joiner.beginField(name, isRepeated: isRepeated))
+        case .part(.fieldEnd): self.gathered.writeString(self.joiner.end())
         case .blocks(let blocks): self.encode(blocks)
         case .text(let text):
             if text.count > Self.stepBytes {
@@ -130,7 +155,7 @@ final class GatewayOutput {
         }
         let long = fields.readableBytes == 0 ? rest.popFirst() : nil
         if !rest.isEmpty { self.queue.prepend(.blocks(rest)) }
-        guard let long else { return self.step(.fields(fields)) }
+        guard let long else { return self.step(self.item(fields: fields)) }
         self.isWaiting = true
         self.encoder.encode(shared: long, self.schema, self.encoded)
     }
@@ -151,5 +176,6 @@ final class GatewayOutput {
         let text = self.gathered
         self.gathered = ByteBuffer()
         self.reply.write(text)
+        self.share?.noteOutput(sentBytes: text.readableBytes, hasUnsent: true)
     }
 }

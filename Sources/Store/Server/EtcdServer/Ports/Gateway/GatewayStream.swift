@@ -105,9 +105,15 @@ final class GatewayStream: HTTPReader, StreamOutlet {
 
     func becameWritable() { self.output.resume() }
 
+    func hold(_ share: ResponseShare) {
+        guard !self.isOver else { return }
+        self.output.share = share
+        share.onEnd(on: self.gateway.member.loop) { [weak self] in self?.reply.abort() }
+    }
+
     func send(_ message: ByteBuffer) {
         guard self.beginAnswer() else { return }
-        self.output.send(message, endsMessage: true)
+        self.output.send(message)
     }
 
     func send(_ start: ByteBuffer, _ rest: SharedBytes) {
@@ -139,8 +145,8 @@ final class GatewayStream: HTTPReader, StreamOutlet {
             if line.isEmpty, dialect == .from36 { reply.begin(.empty(200)) }
             reply.begin(dialect.response([], status: dialect.status(of: failure?.code ?? .ok)))
             reply.write(line)
-            reply.end()
         }
+        self.output.end()
         // The handler may be the one who ends it, and is not to be called back meanwhile.
         self.gateway.member.loop.assumeIsolated().execute {
             self.handler?.closed(failure)

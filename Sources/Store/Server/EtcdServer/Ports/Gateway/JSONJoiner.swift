@@ -6,6 +6,8 @@ struct JSONJoiner {
     private var hasMembers = false
     /// Whether the last piece ended with a list, whose closing bracket was left out.
     private var isInList = false
+    /// For each field that was begun and has not ended, the outermost first, whether it is a list.
+    private var openFields: [Bool] = []
 
     /// Returns what is to be written for the next piece: punctuation, and then a part of its text.
     mutating func join(_ object: [UInt8]) -> (joint: String, members: ArraySlice<UInt8>) {
@@ -26,9 +28,25 @@ struct JSONJoiner {
         return (joint, self.isInList ? members.dropLast() : members)
     }
 
-    /// Returns the end of the object, and gets ready for the next.
+    /// Returns the start of a field whose object follows in pieces of its own, up to the next `end`.
+    mutating func beginField(_ name: String, isRepeated: Bool) -> String {
+        defer {
+            self.openFields.append(isRepeated)
+            (self.hasMembers, self.isInList) = (false, false)
+        }
+        if self.isInList, isRepeated { return "," }
+        let listEnd = self.isInList ? "]" : ""
+        let joint = self.hasMembers ? "," : "{"
+        return "\(listEnd)\(joint)\"\(name)\":\(isRepeated ? "[" : "")"
+    }
+
+    /// Returns the end of the innermost object, and goes on with the one around it or with the next.
     mutating func end() -> String {
-        defer { self = JSONJoiner() }
-        return self.isInList ? "]}" : self.hasMembers ? "}" : "{}"
+        defer {
+            let field = self.openFields.popLast()
+            (self.hasMembers, self.isInList) = (field != nil, field == true)
+        }
+        if self.isInList { return "]}" }
+        return self.hasMembers ? "}" : "{}"
     }
 }

@@ -12,6 +12,7 @@ struct ClientRouter {
     var isSecure = false
     /// Of the certificate that they come with, if one was verified.
     var commonName: String?
+    var connection: ResponseBudget.Connection = nil
 
     init(_ member: any MemberAccess) {
         self.member = member
@@ -28,7 +29,7 @@ struct ClientRouter {
         if self.member.configuration.servesV2, request.path.hasPrefix("/v2/") {
             return self.serveV2(request, reply)
         }
-        return self.gateway?.serve(request, reply)
+        return self.gateway?.serve(request, on: self.connection, reply)
             ?? self.member.serve(reply) { member, reply in
                 BodilessReader {
                     HTTPRoute.serve(request, of: HTTPRoute.clients, by: member, reply.send)

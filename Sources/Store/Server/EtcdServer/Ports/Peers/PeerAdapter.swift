@@ -167,6 +167,7 @@ private final class PeerCall: CallOutlet {
 
     func finish(_ result: Result<ByteBuffer, GRPCError>) { self.body(result) }
     func onCancel(_ body: @escaping () -> Void) {}
+    func hold(_ share: ResponseShare) {}
 }
 
 extension Method {

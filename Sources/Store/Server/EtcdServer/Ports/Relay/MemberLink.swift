@@ -7,7 +7,7 @@ final class MemberLink: Sendable {
     let clientLoop: any EventLoop
     /// While it is full, the thread reads no requests.
     let toMember: LoopQueue
-    /// While it is full, unary responses fail; streams have a `SendWindow` instead.
+    /// The `ResponseBudget` and each stream's `SendWindow` limit what enters it.
     let toClient: LoopQueue
 
     /// For the consensus thread.
@@ -19,6 +19,6 @@ final class MemberLink: Sendable {
             to: NIOLoopBound(member.pacer, eventLoop: member.loop),
             bytesMax: 1 << 20
         )
-        self.toClient = LoopQueue(from: member.loop, to: clientPacer, bytesMax: 256 << 20)
+        self.toClient = LoopQueue(from: member.loop, to: clientPacer, bytesMax: .max)
     }
 }

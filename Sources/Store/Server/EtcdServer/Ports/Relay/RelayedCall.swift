@@ -16,7 +16,6 @@ final class RelayedCall: Sendable {
     private let link: MemberLink
     private let port: NIOLoopBound<CallWay>
     private let state: NIOLoopBoundBox<MemberState>
-    private let takesPieces: Bool
     private let window = SendWindow()
 
     // On the client thread.
@@ -26,7 +25,6 @@ final class RelayedCall: Sendable {
         self.link = link
         self.port = NIOLoopBound(port, eventLoop: link.clientLoop)
         self.state = .makeBoxSendingValue(MemberState(), eventLoop: link.member.eventLoop)
-        self.takesPieces = port.takesPieces
     }
 
     func start(_ method: Method, _ request: ByteBuffer) {
@@ -42,7 +40,7 @@ final class RelayedCall: Sendable {
 
 extension RelayedCall: CallOutlet {
     var isOpen: Bool { self.state.value.isOpen }
-    var pieces: (any PieceOutlet)? { self.takesPieces ? self : nil }
+    var pieces: (any PieceOutlet)? { self }
 
     func onCancel(_ body: @escaping () -> Void) {
         if self.isOpen { self.state.value.onCancel = body } else { body() }
@@ -56,18 +54,15 @@ extension RelayedCall: CallOutlet {
     }
 
     func succeed(_ response: ResponseBytes) {
-        guard !self.link.toClient.isFull else {
-            // As after a lost connection, the client cannot know whether a write took effect.
-            let message = "the response was dropped, because too many others wait to be sent"
-            return self.finish(.failure(GRPCError(code: .unavailable, message: message)))
-        }
-        self.end(bytes: response.count) { self.port.value.succeed(response) }
+        self.end { self.port.value.succeed(response) }
     }
 
-    private func end(bytes: Int = 0, with work: @escaping LoopQueue.Work) {
+    func hold(_ share: ResponseShare) { self.link.toClient.send { self.port.value.hold(share) } }
+
+    private func end(with work: @escaping LoopQueue.Work) {
         guard self.isOpen else { return }
         self.state.close()
-        self.link.toClient.send(bytes: bytes, work)
+        self.link.toClient.send(work)
     }
 }
 

@@ -91,6 +91,8 @@ extension RelayedStream: StreamOutlet {
         self.link.toClient.send { self.port.value.fail(error) }
     }
 
+    func hold(_ share: ResponseShare) { self.link.toClient.send { self.port.value.hold(share) } }
+
     func pauseReading() { self.link.toClient.send { self.port.value.pauseReading() } }
     func resumeReading() { self.link.toClient.send { self.port.value.resumeReading() } }
 }

@@ -54,6 +54,7 @@ final class OwnWatch: StreamOutlet {
     func succeed() { self.fail(.callerLeft) }
     func pauseReading() {}
     func resumeReading() {}
+    func hold(_ share: ResponseShare) { self.reader?.hold(share) }
 
     /// Behind the turn, in which the core's watches are being read and must not change.
     private func tell(_ result: Result<WatchResponse, GRPCError>) {

@@ -1,0 +1,73 @@
+import GRPCTransport
+package import NIOCore
+import Platform
+import Synchronization
+
+/// One response's part of the `ResponseBudget`, which gets it back when the last holder lets go.
+///
+/// The member sets its size. The port holds it until the response has left, and reports the client's progress.
+package final class ResponseShare: OutputObserver {
+    /// A client is stalled if it has taken less than `progressBytes` in this many nanoseconds.
+    package static let stallTime: Int64 = 3_000_000_000
+    /// One frame of HTTP/2.
+    private static let progressBytes = 16 << 10
+
+    let id: UInt64
+    private let released: ReleasedShares
+    /// Since when output has waited for the client to make progress, or 0; and what it has taken since.
+    private let waitingSince = Atomic<Int64>(0)
+    private let sentBytes = Atomic(0)
+    private let ending = Mutex<NIOLoopBound<() -> Void>?>(nil)
+
+    init(id: UInt64, released: ReleasedShares) {
+        self.id = id
+        self.released = released
+    }
+
+    deinit { self.released.add(self.id) }
+
+    // On the port's loop.
+
+    package func noteOutput(sentBytes: Int, hasUnsent: Bool) {
+        guard hasUnsent else { return self.waitingSince.store(0, ordering: .relaxed) }
+        let sent = self.sentBytes.add(sentBytes, ordering: .relaxed).newValue
+        let isNewWait = self.waitingSince.load(ordering: .relaxed) == 0
+        guard isNewWait || sent >= Self.progressBytes else { return }
+        self.sentBytes.store(0, ordering: .relaxed)
+        self.waitingSince.store(MonotonicClock.now(), ordering: .relaxed)
+    }
+
+    /// Sets how the port discards the response.
+    package func onEnd(on loop: any EventLoop, _ body: @escaping () -> Void) {
+        let bound = NIOLoopBound(body, eventLoop: loop)
+        self.ending.withLock { $0 = bound }
+    }
+
+    // On the consensus thread.
+
+    /// When the client last made progress; nil unless it is stalled at `now`.
+    func stalledSince(at now: Int64) -> Int64? {
+        let since = self.waitingSince.load(ordering: .relaxed)
+        return since != 0 && now - since >= Self.stallTime ? since : nil
+    }
+
+    var isStalled: Bool { self.stalledSince(at: MonotonicClock.now()) != nil }
+
+    func end() {
+        guard let ending = self.ending.withLock({ $0 }) else { return }
+        ending.eventLoop.execute { ending.value() }
+    }
+}
+
+extension ServerCallReference {
+    func hold(_ share: ResponseShare) {
+        share.onEnd(on: self.loop) { self.abandonRead(.unreadResponse) }
+        self.observe(by: share)
+    }
+}
+
+extension GRPCError {
+    static var unreadResponse: GRPCError {
+        GRPCError(code: .unavailable, message: "the client did not read the response in time")
+    }
+}

@@ -1,0 +1,44 @@
+import Glibc
+import Platform
+
+/// The memory of this process in bytes, as it was when the value was made; 0 where /proc does not tell.
+package struct OwnMemory {
+    package typealias Read = (_ path: String) -> String?
+
+    package let virtual: Int
+    package let resident: Int
+    /// The resident part that no file backs, which the kernel cannot reclaim.
+    package let anonymous: Int
+    /// What counts against `ulimit -d`.
+    private let data: Int
+    private let read: Read
+
+    package init(read: @escaping Read = { try? Files.readText($0) }) {
+        let pages = (read("/proc/self/statm") ?? "").split(separator: " ").map { Int($0) ?? 0 }
+        func bytes(_ column: Int) -> Int {
+            column < pages.count ? pages[column] * Int(getpagesize()) : 0
+        }
+        self.virtual = bytes(0)
+        self.resident = bytes(1)
+        self.anonymous = bytes(1) - bytes(2)
+        self.data = bytes(5)
+        self.read = read
+    }
+
+    /// How much more the process could take: the least that the machine, its cgroups and its limits leave.
+    package func freeBytes() -> Int {
+        var free = CgroupLimit.memory.values(read: self.read).compactMap(\.first).map {
+            $0 - self.anonymous
+        }
+        if let available = MachineMemory.availableBytes(read: self.read) { free.append(available) }
+        if let limit = Self.limit(RLIMIT_DATA) { free.append(limit - self.data) }
+        if let limit = Self.limit(RLIMIT_AS) { free.append(limit - self.virtual) }
+        return free.min() ?? .max
+    }
+
+    private static func limit(_ resource: __rlimit_resource) -> Int? {
+        var limit = rlimit()
+        getrlimit(__rlimit_resource_t(resource.rawValue), &limit)
+        return Int(exactly: limit.rlim_cur)
+    }
+}
