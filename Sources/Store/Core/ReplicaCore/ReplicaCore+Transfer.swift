@@ -36,8 +36,6 @@ extension ReplicaCore {
                 since: self.now
             )
         )
-        // Start a heartbeat round, so that live peers respond immediately.
-        if self.isLeader { self.confirmLeadership() }
     }
 
     private func begin(_ transfer: Transfer) {
@@ -65,7 +63,7 @@ extension ReplicaCore {
     /// Chooses the most up-to-date responsive voter as the transferee for a shutdown.
     ///
     /// It chooses again if that voter becomes unreachable, or does not take over within three
-    /// heartbeat intervals.
+    /// heartbeat intervals and two round trips: one to catch up, and one to request this member's vote.
     func chooseSuccessor() {
         guard let transfer = self.leadership.transfer, transfer.isToAnybody, self.isLeader else {
             return
@@ -74,9 +72,13 @@ extension ReplicaCore {
             // Without a connected quorum and another voter, no successor can be elected.
             return self.finishTransfer()
         }
-        let isLate = self.now - transfer.since >= UInt64(3 * self.options.heartbeatTicks)
+        // Start a heartbeat round, so that live peers respond immediately and show their distance.
+        if transfer.roundTripTicks == nil { self.confirmLeadership() }
+        let due = transfer.since + UInt64(3 * self.options.heartbeatTicks)
         if transfer.target != 0 {
-            guard isLate else { return }
+            guard let roundTrip = transfer.roundTripTicks, due + 2 * roundTrip <= self.now else {
+                return
+            }
             self.noteSilence(of: transfer.target)
         }
         var best: (id: UInt64, match: UInt64)?
@@ -88,7 +90,7 @@ extension ReplicaCore {
         }
         // Prefer to wait for an up-to-date voter: proposals are blocked while the transferee
         // catches up.
-        guard let best, best.match >= self.raft.commitIndex || isLate else { return }
+        guard let best, best.match >= self.raft.commitIndex || due <= self.now else { return }
         self.leadership.transfer?.target = best.id
         self.leadership.transfer?.since = self.now
         self.raft.transferLeadership(to: best.id)

@@ -123,7 +123,7 @@ extension RawCore {
         guard !target.isLearner, self.transferTarget != target.id else { return }
         self.transferTarget = 0
         guard target.id != self.id else { return }
-        // The attempt gets one election timeout; proposals are refused meanwhile.
+        // Catching up gets one election timeout; proposals are refused meanwhile.
         self.electionElapsed = 0
         self.transferTarget = target.id
         if target.match == self.log.lastIndex {
@@ -136,6 +136,9 @@ extension RawCore {
     private mutating func finishTransfer(_ place: Int) {
         let target = self.membership.progress[place]
         guard target.id == self.transferTarget, target.match == self.log.lastIndex else { return }
+        // The election gets another timeout: a proposal accepted before the vote request arrives
+        // would leave the transferee's log behind.
+        self.electionElapsed = 0
         self.send(Message(type: .timeoutNow, to: target.id))
     }
 }

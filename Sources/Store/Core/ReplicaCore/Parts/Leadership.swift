@@ -59,4 +59,6 @@ struct Transfer {
     /// Possible transferees: peers that have responded since the request, and have not failed to
     /// take over.
     var answering: [UInt64] = []
+    /// How long a quorum took to confirm a ReadIndex request; nil until it has since the request.
+    var roundTripTicks: UInt64?
 }

@@ -10,8 +10,8 @@ struct Proposals {
     var queuedBytes = 0
     var held = HeldProposals()
     /// Proposals with IDs under `below` went to an earlier leader; `since` is when the new term was
-    /// noticed.
-    var orphans: (below: UInt64, since: UInt64)?
+    /// noticed, and `deadline` is set once an entry of that term is applied.
+    var orphans: (below: UInt64, since: UInt64, deadline: UInt64?)?
     /// The tick at which a pending NOSPACE alarm was proposed.
     var alarmTick: UInt64?
 
@@ -91,7 +91,7 @@ struct Proposals {
         self.term = term
         let queued = self.queue.lazy.map(\.id).filter { $0 != 0 }
         let first = queued.min { Int64(bitPattern: $0 &- $1) < 0 }
-        self.orphans = (below: first ?? self.pending.nextID, since: now)
+        self.orphans = (below: first ?? self.pending.nextID, since: now, deadline: nil)
     }
 }
 

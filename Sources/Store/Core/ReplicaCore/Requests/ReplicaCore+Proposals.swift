@@ -123,13 +123,18 @@ extension ReplicaCore {
     /// change.
     ///
     /// Once an entry of the new term is applied, so are all surviving entries of earlier terms. But
-    /// a deposed leader may still forward a proposal to the new one, as etcd does. So this waits
+    /// a deposed leader may still forward a proposal to the new one, as etcd does. Committing it
+    /// takes about as long as the new term's first entry took. So this waits that long again and
     /// three heartbeat intervals, and then reports an unknown outcome. etcd returns the same error
     /// only after the full request timeout of seven seconds.
     private func giveUpOrphans() {
-        guard let orphans = self.proposals.orphans, self.appliedTerm == self.raft.term,
-            self.now >= orphans.since + 3 * UInt64(self.options.heartbeatTicks)
-        else { return }
+        guard let orphans = self.proposals.orphans, self.appliedTerm == self.raft.term else {
+            return
+        }
+        let wait = self.now - orphans.since + 3 * UInt64(self.options.heartbeatTicks)
+        let deadline = orphans.deadline ?? self.now + wait
+        self.proposals.orphans?.deadline = deadline
+        guard deadline <= self.now else { return }
         self.proposals.orphans = nil
         while let slot = self.proposals.pending.takeOldest(below: orphans.below) {
             if let token = slot.token { self.answer(token, .timeoutDueToLeaderFail) }
@@ -187,9 +192,9 @@ extension ReplicaCore {
 
     /// Fails the requests whose deadlines have passed.
     func giveUpWaiting() {
+        self.giveUpOrphans()
         guard self.checksDeadlines else { return }
         self.checksDeadlines = false
-        self.giveUpOrphans()
         self.proposals.held.dropExpired(at: self.now)
         let ticks = self.options.requestTicks
         if self.now >= ticks {

@@ -55,6 +55,7 @@ extension ReplicaCore {
             self.keyspace.lessor.confirmLeadership(began: answered.leaseTick)
             self.leadership.checksLeases = true
         }
+        self.leadership.transfer?.roundTripTicks = self.now - answered.tick
         for attempt in covered.dropLast() { self.raft.cancelRead(attempt.id) }
         for attempt in covered where !attempt.reads.isEmpty {
             self.reads.confirmed.append((state.index, attempt.reads))
