@@ -14,7 +14,7 @@ extension PeerOptions {
                 body: message.encode(),
                 headers: PeerHeaders.request(to: url, self).filter { $0.name != "Host" },
                 tls: self.tls,
-                timeout: self.dialTimeout,
+                timeout: self.setupTimeout,
                 on: loop
             )
         }

@@ -43,6 +43,12 @@ package struct PeerOptions: Sendable {
         self.advertisedURLs = advertisedURLs
     }
 
+    /// How long the three round trips of TCP, TLS and a request may take between distant members.
+    var setupTimeout: TimeAmount { self.dialTimeout * 2 }
+
+    /// How long a peer may take to answer on a new connection.
+    var answerTimeout: TimeAmount { max(self.readTimeout, self.setupTimeout) }
+
     /// How often idle streams are written to and silent ones are looked at.
     var beat: TimeAmount { .nanoseconds(self.readTimeout.nanoseconds / 3) }
 }

@@ -32,7 +32,6 @@ final class Pipeline {
     private static let connectionsMax = 4
     private static let queuedMax = 64
     private static let path = "/raft"
-    private static let answerTimeout: TimeAmount = .seconds(10)
     /// Two to three seconds at etcd's timing, before the five after which etcd closes them.
     private static let idleBeatsMax = 2
 
@@ -100,7 +99,9 @@ final class Pipeline {
             uri: Self.path,
             headers: headers
         )
-        connection.exchange.perform(head, body: post.body, timeout: Self.answerTimeout) { result in
+        // The body has to be written first.
+        let timeout = self.transport.options.writeTimeout + self.transport.options.answerTimeout
+        connection.exchange.perform(head, body: post.body, timeout: timeout) { result in
             self.ended(post, result, url)
             self.pump()
         }

@@ -129,7 +129,9 @@ struct FaultyPeerTests {
     func `a peer that falls silent is noticed, and one that never answers is dialled again`()
         async throws
     {
-        let (node, server) = try await Self.start { $0.readTimeout = .milliseconds(300) }
+        let (node, server) = try await Self.start {
+            ($0.readTimeout, $0.dialTimeout) = (.milliseconds(300), .milliseconds(150))
+        }
         let deaf = try await Self.dial(1, .message, server)
         // A busy machine may need a few dials to answer one in time.
         var dials = 0
@@ -145,6 +147,24 @@ struct FaultyPeerTests {
         #expect(events.contains { "\($0)".contains("read timed out after") })
         #expect(try await eventually { !deaf.isOpen })
         _ = try await Self.dial(2, .message, server)
+        await server.close()
+        try await node.stop()
+    }
+
+    @Test
+    func `a distant peer may take longer than the read timeout to open a stream`() async throws {
+        let (node, server) = try await Self.start {
+            ($0.readTimeout, $0.dialTimeout) = (.milliseconds(300), .minutes(1))
+        }
+        let first = try await Self.dial(1, .append, server)
+        try await Task.sleep(for: .milliseconds(600))
+        try await first.send(Self.accepted)
+        let isOpened = try await eventually {
+            try await node.on { recorder, _ in
+                recorder.events.contains(.streamOpened(2, .append, .reading))
+            }
+        }
+        #expect(isOpened)
         await server.close()
         try await node.stop()
     }

@@ -99,7 +99,7 @@ final class StreamReader {
         )
     }
 
-    var answerTimeout: TimeAmount { self.options.readTimeout }
+    var answerTimeout: TimeAmount { self.options.answerTimeout }
 
     func answered(
         _ attempt: Int,
