@@ -1,5 +1,6 @@
 package import Basics
 package import DataDirectories
+import NIOCore
 import TLS
 
 package struct ServerConfiguration: Sendable {
@@ -136,6 +137,14 @@ package struct ServerConfiguration: Sendable {
 
     /// Milliseconds that another member has to answer: a second and an election, as in etcd.
     var peerTimeoutMilliseconds: Int { 1_000 + self.electionMilliseconds }
+
+    /// How long a request to a peer's port is waited for: as long as a client's, or four round trips.
+    ///
+    /// TCP, TLS, the request and the leader's quorum each take up to two thirds of the election timeout.
+    var peerRequestTimeout: TimeAmount {
+        let roundTrips = 1_000 + 3 * self.electionMilliseconds
+        return .milliseconds(Int64(max(self.requestTimeoutMilliseconds, roundTrips)))
+    }
 
     package var electionTicks: Int { self.electionMilliseconds / self.heartbeatMilliseconds }
 }

@@ -47,11 +47,10 @@ extension Member {
         isRedirectable: Bool = false,
         _ body: @escaping (Forwarded) -> Void
     ) {
-        let milliseconds = Int64(self.configuration.requestTimeoutMilliseconds)
         let errand = Errand(
             request: request,
             caller: caller,
-            deadline: .now() + .milliseconds(milliseconds),
+            deadline: .now() + self.configuration.peerRequestTimeout,
             isRedirectable: isRedirectable,
             isForVoter: self.isForVoter(request),
             body: body

@@ -113,11 +113,7 @@ extension Member: PeerTransportDelegate {
 
     func askVersion(of id: UInt64) {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
-        let loop = self.loop
-        HTTPClient.first(of: self.urls(of: id), on: loop) {
-            [tls = self.configuration.peerTLS] url in
-            HTTPClient.get(url, path: "/version", tls: tls, timeout: .seconds(5), on: loop)
-        }.whenSuccess { response in
+        self.get("/version", from: id).whenSuccess { response in
             guard response.status == 200, let versions = VersionAnswer(parsing: response.body)
             else { return }
             bound.value.core.peerVersion(id, versions.server)
@@ -126,9 +122,9 @@ extension Member: PeerTransportDelegate {
         }
     }
 
-    /// Asks a peer, and waits as long as a client's request may take.
+    /// Asks a peer at each of its URLs until one answers.
     func get(_ path: String, from id: UInt64, body: [UInt8] = []) -> EventLoopFuture<HTTPResponse> {
-        let timeout = TimeAmount.milliseconds(Int64(self.configuration.requestTimeoutMilliseconds))
+        let timeout = self.configuration.peerRequestTimeout
         return HTTPClient.first(of: self.urls(of: id), on: self.loop) {
             [tls = self.configuration.peerTLS, loop = self.loop] url in
             HTTPClient.get(url, path: path, body: body, tls: tls, timeout: timeout, on: loop)

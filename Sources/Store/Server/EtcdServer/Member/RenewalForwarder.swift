@@ -7,8 +7,8 @@ import TLS
 /// Sends a follower's lease renewals to one leader in batches, on a connection that stays open.
 ///
 /// Renewals that arrive while a batch is in flight form the next one. If the response is late, the next batch
-/// takes a new connection. A reused connection may have died silently, so a batch on it fails early and is
-/// retried before its leases expire.
+/// takes a new connection. A reused connection may have died silently, so a batch that takes much
+/// longer than the last one on it fails early, and is retried before its leases expire.
 final class RenewalForwarder {
     enum Outcome {
         /// The TTL, or `RenewalBatch.notFound`.
@@ -28,7 +28,8 @@ final class RenewalForwarder {
 
     /// How long the next batch waits for the response to the last.
     private static let waitMax: TimeAmount = .milliseconds(100)
-    private static let reusedTimeout: TimeAmount = .milliseconds(500)
+    /// How long a batch on a reused connection may take beyond twice the time of the last.
+    private static let reusedSlack: TimeAmount = .milliseconds(500)
 
     let leader: UInt64
     private let urls: [MemberURL]
@@ -39,7 +40,7 @@ final class RenewalForwarder {
     /// Sends the waiting renewals when it fires; nil while no batch is queued or in flight.
     private var timer: Scheduled<Void>?
     private var lastBatch = 0
-    private var idle: Connection?
+    private var idle: (connection: Connection, took: TimeAmount)?
     private var isSupported = true
 
     init(
@@ -56,7 +57,7 @@ final class RenewalForwarder {
         self.loop = loop
     }
 
-    deinit { self.idle?.exchange.fail("finished") }
+    deinit { self.idle?.connection.exchange.fail("finished") }
 
     func renew(_ lease: Int64, deadline: NIODeadline, _ completion: @escaping (Outcome) -> Void) {
         guard self.isSupported else { return completion(.unsupported) }
@@ -111,8 +112,8 @@ final class RenewalForwarder {
         _ deadline: NIODeadline,
         _ completion: @escaping (HTTPResponse?) -> Void
     ) {
-        if let idle = self.idle.take(), idle.exchange.isIdle {
-            let timeout = min(Self.reusedTimeout, deadline - .now())
+        if let (idle, took) = self.idle.take(), idle.exchange.isIdle {
+            let timeout = min(took * 2 + Self.reusedSlack, deadline - .now())
             return self.post(body, on: idle, timeout: timeout, completion)
         }
         self.connect(self.urls[...], deadline) { connection in
@@ -129,10 +130,11 @@ final class RenewalForwarder {
     ) {
         var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: RenewalBatch.path)
         head.headers.add(name: "Host", value: connection.url.authority)
+        let began = NIODeadline.now()
         connection.exchange.perform(head, body: body, timeout: timeout) { result in
             guard case .success(let response) = result else { return completion(nil) }
-            self.idle?.exchange.fail("finished")
-            self.idle = connection
+            self.idle?.connection.exchange.fail("finished")
+            self.idle = (connection, .now() - began)
             completion(response)
         }
     }

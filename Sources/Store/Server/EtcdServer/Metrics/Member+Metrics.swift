@@ -59,7 +59,7 @@ extension Member {
                 url,
                 path: "/raft/probing",
                 tls: self.configuration.peerTLS,
-                timeout: .seconds(5),
+                timeout: self.configuration.peerRequestTimeout,
                 on: self.loop
             )
             answer.assumeIsolated().whenComplete { result in

@@ -20,10 +20,7 @@ extension Member {
     func sendSnapshot(_ message: Message) {
         self.counts.snapshots[message.to, default: .init()].sending = (MonotonicClock.now(), 0)
         // Asked each time, because the peer may have been replaced by another program.
-        HTTPClient.first(of: self.urls(of: message.to), on: self.loop) {
-            [tls = self.configuration.peerTLS, loop = self.loop] url in
-            HTTPClient.get(url, path: "/version", tls: tls, timeout: .seconds(5), on: loop)
-        }.hop(to: self.loop).assumeIsolated().whenComplete { result in
+        self.get("/version", from: message.to).assumeIsolated().whenComplete { result in
             let format = try? result.get().header(Self.snapshotHeader.name)
             self.sendSnapshot(message, asRows: format == Self.snapshotHeader.value)
         }

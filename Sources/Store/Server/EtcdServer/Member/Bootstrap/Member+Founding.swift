@@ -58,18 +58,7 @@ extension Member {
 
     private func askMembers(of id: UInt64) {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
-        let loop = self.loop
-        let timeout = Int64(self.configuration.peerTimeoutMilliseconds)
-        HTTPClient.first(of: self.urls(of: id), on: loop) {
-            [tls = self.configuration.peerTLS] url in
-            HTTPClient.get(
-                url,
-                path: "/members",
-                tls: tls,
-                timeout: .milliseconds(timeout),
-                on: loop
-            )
-        }.whenComplete { result in
+        self.get("/members", from: id).whenComplete { result in
             bound.value.heard(try? result.get(), from: id)
         }
     }

@@ -24,7 +24,8 @@ struct RemoteCluster {
         let own = configuration.advertisePeerURLs.map(\.text)
         let others = configuration.initialCluster.peerURLs(besides: configuration.name)
         let urls = try others.filter { !own.contains($0) }.map { try MemberURL(peer: $0) }
-        let survey = try PeerSurvey(urls, tls: configuration.peerTLS, timeout: .seconds(5), loop)
+        let timeout = configuration.peerRequestTimeout
+        let survey = try PeerSurvey(urls, tls: configuration.peerTLS, timeout: timeout, loop)
         guard let answer = survey.answers.first else {
             throw ProgramError(
                 "cannot fetch cluster info from peer urls: could not retrieve cluster "
@@ -78,7 +79,7 @@ struct RemoteCluster {
                 url,
                 path: "/version",
                 tls: configuration.peerTLS,
-                timeout: .seconds(5),
+                timeout: configuration.peerRequestTimeout,
                 on: loop
             )
             .wait(),
