@@ -42,6 +42,7 @@ extension PlantedBug {
             [.watches]
         case .leaseRevokedByDeposed, .keepAliveByDeposed, .leaseTimeLost: [.leases]
         case .voteRequestWithoutCommit, .changeCommitNotPersisted: [.election]
+        case .lateReadAnswerDropped: [.progress, .distance]
         case .backlogUnbounded: [.boundedMemory]
         case .restoredLogTrusted: [.lostDataRefused]
         case .logCompactedDuringCatchUp: [.catchUp]

@@ -48,6 +48,17 @@ import Workloads
         #expect(!result.isUndecided)
     }
 
+    @Test(arguments: [1, 5])
+    func `every kind of request succeeds at a third of the election timeout`(seconds: Int) {
+        var options = SwarmOptions(calm: 1)
+        options.electionTicks = seconds * options.ticksPerSecond
+        options.distance = Int64(seconds) * 333_000_000
+        options.clientTimeout += 8 * options.distance
+        (options.faultPhase, options.operations, options.rate) = (10_000_000_000, 0, 20)
+        let result = Simulation.run(options)
+        #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
+    }
+
     @Test func `the same seed gives the same run`() {
         let first = Simulation.run(self.short(7))
         let again = Simulation.run(self.short(7))
@@ -259,6 +270,10 @@ import Workloads
         var options = SwarmOptions(calm: 1)
         (options.bandwidth, options.rate, options.operations) = (2_000, 40, 0)
         #expect(Simulation.run(options).violation?.property == .catchUp)
+    }
+
+    @Test func `a kind of request that fails among distant members is seen`() {
+        #expect(self.findings(.lostForwards, seeds: 1...1) { $0.distance = 1 } == [.distance])
     }
 
     @Test func `members that differ are seen`() {

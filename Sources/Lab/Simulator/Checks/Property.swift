@@ -41,6 +41,8 @@ public enum Property: String, CaseIterable, Hashable, Sendable {
     case handover = "liveness-handover"
     /// A healthy member that its leader can reach catches up in time, also under steady writes.
     case catchUp = "liveness-catch-up"
+    /// Every kind of request succeeds at steady latencies of up to a third of the election timeout.
+    case distance = "liveness-distance"
     /// Members that applied the same have the same rows.
     case equalReplicas = "equal-replicas"
     /// What watches tell is what happened, in order and without gaps; `Violation.Kind` of the checkers
@@ -86,6 +88,7 @@ extension Property {
         case .convergence: "Healed members did not converge in time."
         case .handover: "A leader with a stalled disk did not hand over to a healthy follower."
         case .catchUp: "A reachable member did not catch up with its leader."
+        case .distance: "A request failed among healthy but distant members."
         case .equalReplicas: "Members that applied the same entries have different data."
         case .watches: "A watch guarantee was violated."
         case .leases: "A lease guarantee was violated."

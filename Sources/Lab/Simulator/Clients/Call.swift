@@ -23,6 +23,8 @@ struct Call {
         case canary(process: Int32)
         /// The read of everything at the end, through one member.
         case final
+        /// A `RequiredRequest`, with the messages of its refusals.
+        case required(refusals: [String])
     }
 
     var asker: Asker
@@ -41,6 +43,8 @@ struct Call {
     var error: EtcdError?
     var isAbandoned = false
     var isForwarded = false
+    /// The distance to the leader that it was forwarded to, which its answer travels too.
+    var forwardDistance: Int64 = 0
 }
 
 /// A request as it is sent: encoded, with the RPC that says what it is.

@@ -103,7 +103,7 @@ extension World {
     }
 
     /// The members with a vote, as the leader knows them, except those that are left broken.
-    private var voters: [Node] {
+    var voters: [Node] {
         self.members.filter { $0.core?.isLearner == false && !self.abandoned.contains($0.place) }
     }
 
@@ -209,23 +209,27 @@ extension World {
             return self.calls.update(place) { $0.answer += bytes }
         case .failed(let error): self.calls.update(place) { $0.error = error }
         case .forward(let leader):
+            if self.options.sabotage == .lostForwards { return }
             if !call.isForwarded, let target = self.place(of: leader) {
+                let distance = self.network.links[Network.link(node.place, target)].distance
                 self.calls.update(place) {
                     $0.isForwarded = true
+                    $0.forwardDistance = distance
                     $0.node = target
                     $0.life = self.nodes[target].life
                     $0.state = .sent
                 }
                 return self.queue.push(
                     .request(place, serial: serial),
-                    at: self.now + self.clientLatency()
+                    at: self.now + distance + self.clientLatency()
                 )
             }
             self.calls.update(place) { $0.error = .noLeader }
         }
         self.calls.update(place) { $0.state = .answered }
         guard self.clientCuts[call.node] == 0 else { return }
-        self.queue.push(.answer(place, serial: serial), at: self.now + self.clientLatency())
+        let latency = call.forwardDistance + self.clientLatency()
+        self.queue.push(.answer(place, serial: serial), at: self.now + latency)
     }
 
     /// An answer arrives at the client.
@@ -257,7 +261,7 @@ extension World {
         }
         self.calls.update(place) {
             ($0.node, $0.life, $0.state) = (next.place, next.life, .sent)
-            ($0.error, $0.isForwarded) = (nil, false)
+            ($0.error, $0.isForwarded, $0.forwardDistance) = (nil, false, 0)
         }
         let backoff: Int64 = 25_000_000
         self.queue.push(
@@ -323,6 +327,7 @@ extension World {
     private func succeeded(_ call: Call) {
         switch call.asker {
         case .chore(let kind): self.choreDone(kind, call)
+        case .required(let refusals): self.endRequired(call, error: nil, refusals: refusals)
         case .setup(let number, _), .login(let number, _): self.prepared(number, call, nil)
         case .client(let number) where self.history.operations[call.operation].kind == .access:
             self.history.complete(call.operation, outcome: .ok, error: 0, at: self.now)
@@ -389,6 +394,8 @@ extension World {
         self.recordAttempt(call, response: nil)
         switch call.asker {
         case .chore(let kind): self.choreFailed(kind, call, ending, isUnknown: isUnknown)
+        case .required(let refusals):
+            self.endRequired(call, error: ending.message, refusals: refusals)
         case .setup(let number, _), .login(let number, _): self.prepared(number, call, ending)
         case .canary(let process):
             self.end(call, ending, isUnknown)

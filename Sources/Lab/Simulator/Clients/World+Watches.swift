@@ -58,6 +58,10 @@ extension World {
         self.leave(stream)
     }
 
+    func leaveAllWatches() {
+        for stream in self.streams.open { self.leave(stream) }
+    }
+
     /// The client reads a stream no more, and the member hears of it.
     private func leave(_ stream: Int) {
         guard self.streams[stream].isRead else { return }

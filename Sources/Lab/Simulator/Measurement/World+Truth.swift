@@ -119,7 +119,7 @@ extension World {
         switch call.asker {
         case .client(let number): request.member = self.nodes[self.clients[number].node].name
         case .canary: request.isCanary = true
-        case .setup, .login, .chore, .final: return
+        case .setup, .login, .chore, .final, .required: return
         }
         if let response { request.result = response.changesStore ? .changedStore : .changedNothing }
         self.truth?.record(request)

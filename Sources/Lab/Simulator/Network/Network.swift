@@ -16,7 +16,9 @@ struct Flight {
 struct Link {
     /// How many faults cut it.
     var cuts = 0
-    /// What it adds to the time that a message is under way, in nanoseconds, and at most on top.
+    /// The steady latency of its length, in nanoseconds, which no healing takes away.
+    var distance: Int64 = 0
+    /// What faults add to the time that a message is under way, in nanoseconds, and at most on top.
     var latency: Int64 = 0
     var jitter: Int64 = 0
     /// When the last message arrives: connections keep the order.

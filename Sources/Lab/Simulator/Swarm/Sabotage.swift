@@ -8,6 +8,8 @@ package enum Sabotage: String, CaseIterable, Sendable {
     case bentDatabase = "bent-database"
     /// Messages of watches are lost, and the connection goes on.
     case lossyWatches = "lossy-watches"
+    /// What a follower forwards to its leader's peer port is lost.
+    case lostForwards = "lost-forwards"
     /// A majority stays dead when everything is said to be healed.
     case deadMajority = "dead-majority"
     /// Members are put back to older copies whoever else lacks what they forget, and those that lost their

@@ -33,6 +33,7 @@ extension SwarmOptions {
             (1...4).contains(seed % 11) && self.contains(.chore(.reconfigure))
         self.losesMinority = seed % 13 < 7 && self.contains(.chore(.reconfigure))
         if seed % 4 == 0, self.contains(.hazard(.stalledDisk)) { self.backlogBytesMax = 8_192 }
+        if (13...14).contains(seed % 17) { self.drawDistance(&random) }
     }
 
     private mutating func drawCluster(_ random: inout SeededRandom) {
@@ -155,6 +156,18 @@ extension SwarmOptions {
         self.snapshotPadding = random.pick([1, 2]) << 20
         self.snapshotCount = random.pick([10, 30])
         self.snapshotCatchUp = random.pick([0, 5, 50])
+    }
+
+    /// With the other latencies, a message takes up to a third of the election timeout.
+    private mutating func drawDistance(_ random: inout SeededRandom) {
+        let election = Int64(self.electionTicks) * 1_000_000_000 / Int64(self.ticksPerSecond)
+        let most = election / 3 - self.latency - self.jitter
+        self.distance = random.chance(0.5) ? most : most - random.upTo(most - 1)
+        self.variesDistance = random.chance(0.3)
+        // A change of users through a follower takes a read and a write, of four messages each.
+        self.clientTimeout += 10 * self.distance
+        // Most elections of a distant bare majority end in a split vote.
+        self.recoveryTime += 1_000 * self.distance
     }
 
     /// Has a hazard strike no more often than that on average.

@@ -66,6 +66,10 @@ extension SwarmOptions {
                 "\(self.bandwidth) bytes/s, snapshots padded by \(self.snapshotPadding) bytes"
             fields.append((SwarmPart.slowLink.name, text))
         }
+        if self.distance > 0 {
+            let text = (self.variesDistance ? "up to " : "") + Self.span(self.distance)
+            fields.append((SwarmPart.distance.name, text))
+        }
         let hazards = Self.list(HazardKind.allCases.map(\.name), self.hazards)
         fields.append(("unscheduled faults", hazards))
         fields.append((SwarmPart.ambushes.name, "\(self.ambush)"))

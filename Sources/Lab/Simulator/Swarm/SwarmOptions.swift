@@ -62,6 +62,10 @@ package struct SwarmOptions: Sendable {
     package var latency: Int64 = 100_000
     /// How much longer it may be.
     package var jitter: Int64 = 200_000
+    /// The steady latency between members on top of that, each way, in nanoseconds.
+    package var distance: Int64 = 0
+    /// Whether each pair of members has a distance of its own, up to `distance`.
+    package var variesDistance = false
     package var loss = 0.0
     /// How likely a message comes twice.
     package var repetition = 0.0

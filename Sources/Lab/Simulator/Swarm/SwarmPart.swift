@@ -11,6 +11,8 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
     case repetition
     /// Messages are overtaken.
     case reordering
+    /// Messages between members take up to a third of the election timeout.
+    case distance
     /// What goes wrong waits for rare phases.
     case ambushes
     /// The cluster splits while voters are removed.
@@ -33,7 +35,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         + ChoreKind.allCases.map(Self.chore)
         + [
             .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration,
-            .lostMinority, .loss, .repetition, .reordering,
+            .lostMinority, .loss, .repetition, .reordering, .distance,
         ]
 
     /// Its name on a command line; a hazard and a fault may have the same one, and then the fault is
@@ -46,6 +48,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         case .loss: "loss"
         case .repetition: "duplication"
         case .reordering: "reordering"
+        case .distance: "distance"
         case .ambushes: "triggered-faults"
         case .wedges: "partition-on-removal"
         case .regicide: "kill-new-leader"
@@ -98,6 +101,7 @@ extension SwarmOptions {
         case .loss: self.loss > 0
         case .repetition: self.repetition > 0
         case .reordering: self.reordering > 0
+        case .distance: self.distance > 0
         case .ambushes: self.ambush > 0
         case .wedges: self.wedge > 0
         case .regicide: self.regicide > 0
@@ -119,6 +123,7 @@ extension SwarmOptions {
         case .loss: self.loss = 0
         case .repetition: self.repetition = 0
         case .reordering: self.reordering = 0
+        case .distance: self.distance = 0
         case .ambushes: self.ambush = 0
         case .wedges: self.wedge = 0
         case .regicide: self.regicide = 0

@@ -56,6 +56,7 @@ extension World.Phase {
         case .quorum: "quorum"
         case .healed: "healed"
         case .reading: "final reads"
+        case .requesting: "requests of every kind"
         case .over: "checking"
         }
     }

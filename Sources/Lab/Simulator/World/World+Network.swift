@@ -68,7 +68,7 @@ extension World {
             return self.record(flight, isLost: true)
         }
         var time = self.now + self.options.latency + self.random.upTo(self.options.jitter)
-        time += self.network.links[place].latency
+        time += self.network.links[place].distance + self.network.links[place].latency
         if self.network.links[place].jitter > 0 {
             time += self.random.upTo(self.network.links[place].jitter)
         }

@@ -21,6 +21,7 @@ extension World {
         case .quorum: self.lookAtQuorum()
         case .healed: self.lookAtHealed()
         case .reading: self.lookAtReading()
+        case .requesting: if !self.sendRequiredRequests() { self.enter(.over) }
         case .over: break
         }
     }
@@ -204,11 +205,19 @@ extension World {
             guard patience > 2 * self.options.recoveryTime else { return }
             return self.fail(.answeredInTime, "a watch did not respond to a progress request")
         }
-        guard let difference = self.difference else { return self.enter(.over) }
+        guard let difference = self.difference else { return self.endReading() }
         // Rows that differ after the same entries will not become equal.
         let isFinal = difference.property == .equalReplicas
         guard isFinal || patience > 2 * self.options.recoveryTime else { return }
         self.fail(difference)
+    }
+
+    private func endReading() {
+        guard self.options.distance > 0 else { return self.enter(.over) }
+        // The watches would tell of writes that the history lacks.
+        self.leaveAllWatches()
+        self.requiredRequests = RequiredRequest.all[...]
+        self.enter(.requesting)
     }
 
     private func readAll(_ place: Int) {
@@ -230,7 +239,8 @@ extension World {
             transaction: transaction,
             at: self.now
         )
-        self.call(.final, place, CallMessage(request), id, timeout: 3_000_000_000)
+        let timeout = 3_000_000_000 + 4 * self.options.distance
+        self.call(.final, place, CallMessage(request), id, timeout: timeout)
     }
 
     /// A read at the end that failed is tried again: nothing is wrong any more.

@@ -24,6 +24,8 @@ package final class World {
         case healed
         /// Everything is read once more.
         case reading
+        /// Every kind of request is sent to distant members.
+        case requesting
         case over
     }
 
@@ -77,6 +79,9 @@ package final class World {
     /// How many final reads are under way, and whether they have begun.
     var finalReads = 0
     var hasReadAll = false
+    /// The kinds of requests that are still to be sent, and the open calls of the last one.
+    var requiredRequests: ArraySlice<RequiredRequest> = []
+    var openRequiredCalls = 0
     /// What members must have applied for the phase of the quorum to end.
     var quorumTarget: UInt64?
     /// When the last call of those that were answered was made.
@@ -98,6 +103,7 @@ package final class World {
             seed: self.random.next()
         )
         if options.isMeasured { self.truth = Truth() }
+        self.placeMembers()
         self.found()
         self.addClients()
         self.planFaults()

@@ -74,6 +74,9 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     /// A read that is asked for again keeps its id, and reads that came since share it: a late answer
     /// to the first try confirms them (cf. etcd #20418). Caught by linearizability.
     case readIDReused = "read-id-reused"
+    /// A retry cancels the ReadIndex request before it, so a round of over half a second never ends.
+    /// Caught by the liveness of requests among distant members.
+    case lateReadAnswerDropped = "late-read-answer-dropped"
 
     // Applying.
 

@@ -77,7 +77,7 @@ struct SimShape: ParsableArguments {
             case .fault: "Scheduled faults"
             case .hazard: "Unscheduled faults"
             case .chore: "Admin operations"
-            case .loss, .repetition, .reordering: "Message faults"
+            case .loss, .repetition, .reordering, .distance: "Message faults"
             case .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration,
                 .lostMinority:
                 "Targeted faults"

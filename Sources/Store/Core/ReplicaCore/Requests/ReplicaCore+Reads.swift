@@ -37,6 +37,11 @@ extension ReplicaCore {
         guard let id = self.raft.requestRead() else { return }
         let isRetry = self.reads.round.isRunning
         if isRetry { self.counts.slowReadRounds += 1 }
+        #if PlantedBugs
+        if PlantedBug.lateReadAnswerDropped.isAlive, let old = self.reads.round.attempts.last {
+            self.raft.cancelRead(old.id)
+        }
+        #endif
         self.reads.round.add(
             ReadRound.Attempt(
                 id: id,
