@@ -511,7 +511,7 @@ let package = Package(
         ),
         tests("Shared/BasicsTests", ["Basics", "YAMLChecks", yams]),
         tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
-        tests("Shared/X509Tests", ["COpenSSL", "Platform", "TLS", "X509Support"]),
+        tests("Shared/X509Tests", ["COpenSSL", "Platform", "TLS", "X509Support"] + nio),
         tests("Store/Core/AccessTests", ["Access", "Basics", "EtcdAPI"]),
         tests("Store/Core/BoltTests", ["Basics", "Bolt", "EtcdAPI", "StoreBasics"]),
         tests("Store/Core/V2Tests", ["Basics", "V2"]),

@@ -128,7 +128,7 @@ final class LibraryContext: @unchecked Sendable {
         guard least.rawValue <= settings.versionMax.rawValue else {
             throw TLSError("no TLS version is usable with these versions and cipher suites")
         }
-        guard let pointer = SSL_CTX_new(TLS_method()) else {
+        guard let pointer = SSL_CTX_new_ex(HandshakeProvider.library, nil, TLS_method()) else {
             throw TLSError("cannot initialize OpenSSL: \(LibraryFailure.take().words)")
         }
         self.pointer = pointer
