@@ -40,6 +40,24 @@ package enum Inspection {
                 try Revocations("the CRL file", content)
             }
         )
+        return try Self.verify(client: chain, by: rules)
+    }
+
+    /// The same with the present files of a server, and with what it knows from earlier clients.
+    package static func verify(
+        client chain: [[UInt8]],
+        at server: TLSContext
+    ) throws(TLSError) -> (refusal: String?, work: VerificationWork) {
+        guard let rules = server.currentRules(isDialling: false) else {
+            return (nil, VerificationWork())
+        }
+        return try Self.verify(client: chain, by: rules)
+    }
+
+    private static func verify(
+        client chain: [[UInt8]],
+        by rules: CertificateRules
+    ) throws(TLSError) -> (refusal: String?, work: VerificationWork) {
         let received = chain.compactMap { LibraryCertificate($0) }
         guard !chain.isEmpty, received.count == chain.count else {
             throw TLSError("the client's certificates cannot be decoded")

@@ -66,7 +66,11 @@ struct ChainSearch {
                     self.note(rejection, length: chain.count)
                     continue
                 }
-                guard issuer.publicKey.canVerify, child.library.isSigned(by: issuer.library) else {
+                guard issuer.publicKey.canVerify else { continue }
+                let link = KnownSignatures.Link(child, issuer)
+                if let link, self.authorities.signatures.contains(link) {
+                    self.work.knownSignatures += 1
+                } else if !child.library.isSigned(by: issuer.library) {
                     continue
                 }
                 let longer = chain + [issuer]
@@ -75,6 +79,7 @@ struct ChainSearch {
                 {
                     self.note(rejection, length: longer.count)
                 } else if isRoot ? self.accepts(longer) : self.extend(longer) {
+                    if let link { self.authorities.signatures.insert(link) }
                     return true
                 }
             }

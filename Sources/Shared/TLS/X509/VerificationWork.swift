@@ -3,6 +3,8 @@
 /// It is done on the event loop, so each kind has a limit.
 package struct VerificationWork: Equatable, Sendable {
     package var signatureChecks = 0
+    /// Those of the checks that `KnownSignatures` answered, which count against the limit too.
+    package var knownSignatures = 0
     /// Names that were checked against a CA's name constraints.
     package var constrainedNames = 0
     /// Comparisons of such a name with one constraint.
