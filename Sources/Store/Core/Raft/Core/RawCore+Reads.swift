@@ -20,7 +20,7 @@ import PlantedBugs
 /// that the leader does not have.
 ///
 /// A pending read fails when the leader or the term changes. A slow read may have lost a message;
-/// the caller cancels it and retries under a new ID.
+/// the caller retries under a new ID, and cancels the attempts that it no longer needs.
 extension RawCore {
     /// Starts a ReadIndex request.
     ///

@@ -63,7 +63,7 @@ extension Metric {
         Metric(
             .counter,
             "etcd_server_slow_read_indexes_total",
-            "ReadIndex requests that were retried."
+            "ReadIndex requests sent while an earlier one was unanswered."
         ) { $0.core.counts.slowReadRounds },
         Metric(
             .counter,
