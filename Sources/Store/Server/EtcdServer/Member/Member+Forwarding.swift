@@ -65,7 +65,6 @@ extension Member {
             outcome in
             switch outcome {
             case .message(let bytes): errand.body(.success(bytes))
-            case .failed(.notProposed) where errand.isRepeated: errand.body(.failure(.timeout))
             case .failed(let error): self.finish(errand, .failure(error))
             case .forward(let leader): self.forward(errand, to: leader)
             }
@@ -171,6 +170,9 @@ extension Member {
     /// Hands over the answer, unless an earlier attempt did what this one finds done: its own answer was
     /// lost.
     private func finish(_ errand: Errand, _ answer: Forwarded) {
+        if case .failure(let error) = answer, errand.isContradicted(by: error) {
+            return errand.body(.failure(.timeout))
+        }
         guard case .failure(.memberNotLearner) = answer, errand.isRepeated, !errand.isForVoter
         else { return errand.body(answer) }
         // What the leader has applied is applied here once a read is answered.
@@ -227,6 +229,15 @@ private struct Errand {
     /// Whether a leader may have done it without its answer coming through.
     var isRepeated = false
     let body: (Member.Forwarded) -> Void
+
+    /// Whether the error tells a client to repeat a promotion that an earlier attempt may have made.
+    func isContradicted(by error: EtcdError) -> Bool {
+        guard self.isRepeated, case .promote = self.request else { return false }
+        let repeated: [EtcdError] = [
+            .notProposed, .noLeader, .tooManyRequests, .userEmpty, .invalidAuthToken,
+        ]
+        return repeated.contains(error)
+    }
 
     /// The leader looks at who asks for a promotion, and leaves the rights to a lease to this member.
     var headers: [(name: String, value: String)] {
