@@ -21,6 +21,7 @@ package final class LoopPacer {
     private var queue = CircularBuffer<() -> Void>()
     private var spentBytes = 0
     private var isAwaitingPoll = false
+    private var isYieldScheduled = false
 
     /// Makes a pacer, on its loop.
     ///
@@ -64,6 +65,18 @@ package final class LoopPacer {
     package func afterNextPoll(_ step: @escaping () -> Void) {
         self.urgent.append(step)
         self.awaitPoll()
+    }
+
+    /// Lets threads that wait for a processor run, once, behind the tasks that are due.
+    ///
+    /// Input gathers meanwhile. With a processor to spare, the loop goes on at once.
+    package func yieldProcessor() {
+        guard !self.isYieldScheduled else { return }
+        self.isYieldScheduled = true
+        self.loop.assumeIsolated().execute {
+            self.isYieldScheduled = false
+            sched_yield()
+        }
     }
 
     private func awaitPoll() {

@@ -10,7 +10,7 @@ import Testing
         let loop = group.next()
         let pacer = try await loop.submit { NIOLoopBound(try LoopPacer(on: loop), eventLoop: loop) }
             .get()
-        let queue = LoopQueue(from: loop, to: pacer, bytesMax: .max)
+        let queue = LoopQueue(from: pacer, to: pacer, bytesMax: .max)
         let seen = NIOLoopBoundBox<[Int]>.makeBoxSendingValue([], eventLoop: loop)
         let (polled, done) = (loop.makePromise(of: Int.self), loop.makePromise(of: [Int].self))
         // Each item sends another, so the loop never runs out of tasks by itself.

@@ -8,24 +8,44 @@ import Synchronization
 package final class LoopQueue: Sendable {
     package typealias Work = @Sendable () -> Void
 
+    /// An array of bare closures would allocate a wrapper for each.
+    private struct Item {
+        let work: Work
+    }
+
     private struct Batch {
-        var work: [Work] = []
+        var items: [Item] = []
         var bytes = 0
+
+        /// Returns the new number of items.
+        mutating func append(_ item: Item, bytes: Int) -> Int {
+            if self.items.isEmpty { self.items.reserveCapacity(LoopQueue.batchItemsMin) }
+            self.items.append(item)
+            self.bytes += bytes + LoopQueue.itemBytes
+            return self.items.count
+        }
     }
 
     private struct Sender {
         var batch = Batch()
         var waiters: [() -> Void] = []
+        var busyUntil = NIODeadline.distantPast
     }
 
+    /// The room that a batch starts with, and the size at which it is handed over at once.
+    private static let batchItemsMin = 32
     private static let batchItemsMax = 512
     /// What an item takes beside its payload.
     private static let itemBytes = 256
     /// Their shares of the pacer's budget: the receiver polls after 32 batches or 512 items.
     private static let batchCost = 64 << 10
     private static let itemCost = 4 << 10
+    /// A queue counts as busy for this long after a batch with so many items.
+    private static let busyItemsMin = 8
+    private static let busyTime: TimeAmount = .milliseconds(100)
 
     private let bytesMax: Int
+    private let senderPacer: NIOLoopBound<LoopPacer>
     private let sender: NIOLoopBoundBox<Sender>
     private let pacer: NIOLoopBound<LoopPacer>
     /// The batches that wait for the receiver's next poll.
@@ -33,10 +53,15 @@ package final class LoopQueue: Sendable {
     /// The bytes of the batches that were handed over and have not run.
     private let bytes = Atomic(0)
 
-    /// Makes a queue to the loop of `pacer`, on any thread.
-    package init(from sender: any EventLoop, to pacer: NIOLoopBound<LoopPacer>, bytesMax: Int) {
+    /// Makes a queue between the loops of two pacers, on any thread.
+    package init(
+        from senderPacer: NIOLoopBound<LoopPacer>,
+        to pacer: NIOLoopBound<LoopPacer>,
+        bytesMax: Int
+    ) {
         self.bytesMax = bytesMax
-        self.sender = .makeBoxSendingValue(Sender(), eventLoop: sender)
+        self.senderPacer = senderPacer
+        self.sender = .makeBoxSendingValue(Sender(), eventLoop: senderPacer.eventLoop)
         self.pacer = pacer
         self.postponed = .makeBoxSendingValue([], eventLoop: pacer.eventLoop)
     }
@@ -51,18 +76,24 @@ package final class LoopQueue: Sendable {
     }
 
     package func send(bytes: Int = 0, _ work: @escaping Work) {
-        if self.sender.value.batch.bytes == 0 { self.sender.eventLoop.execute { self.handOver() } }
-        self.sender.value.batch.work.append(work)
-        self.sender.value.batch.bytes += bytes + Self.itemBytes
-        if self.sender.value.batch.work.count == Self.batchItemsMax { self.handOver() }
+        let count = self.sender.value.batch.append(Item(work: work), bytes: bytes)
+        if count == 1 { self.sender.eventLoop.execute { self.handOver() } }
+        if count == Self.batchItemsMax { self.handOver() }
     }
 
     private func handOver() {
-        let batch = self.sender.value.batch
-        guard !batch.work.isEmpty else { return }
-        self.sender.value.batch = Batch()
+        let batch = exchange(&self.sender.value.batch, with: Batch())
+        guard !batch.items.isEmpty else { return }
         self.bytes.add(batch.bytes, ordering: .relaxed)
         self.pacer.eventLoop.execute { self.receive(batch) }
+        self.yieldIfBusy(batchItems: batch.items.count)
+    }
+
+    /// A receiver that is woken for every few items spends its time on waking, so a busy sender lets others run.
+    private func yieldIfBusy(batchItems: Int) {
+        let now = NIODeadline.now()
+        if batchItems >= Self.busyItemsMin { self.sender.value.busyUntil = now + Self.busyTime }
+        if now < self.sender.value.busyUntil { self.senderPacer.value.yieldProcessor() }
     }
 
     private func resumeWaiters() {
@@ -90,8 +121,8 @@ package final class LoopQueue: Sendable {
     }
 
     private func run(_ batch: Batch) {
-        for work in batch.work { work() }
-        self.pacer.value.spend(Self.batchCost + batch.work.count * Self.itemCost)
+        for item in batch.items { item.work() }
+        self.pacer.value.spend(Self.batchCost + batch.items.count * Self.itemCost)
         let (before, after) = self.bytes.subtract(batch.bytes, ordering: .relaxed)
         if before > self.bytesMax, after <= self.bytesMax {
             self.sender.eventLoop.execute { self.resumeWaiters() }

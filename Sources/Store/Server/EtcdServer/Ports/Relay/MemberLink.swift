@@ -14,11 +14,8 @@ final class MemberLink: Sendable {
     init(_ member: Member, clientPacer: NIOLoopBound<LoopPacer>) {
         self.member = NIOLoopBound(member, eventLoop: member.loop)
         self.clientLoop = clientPacer.eventLoop
-        self.toMember = LoopQueue(
-            from: clientPacer.eventLoop,
-            to: NIOLoopBound(member.pacer, eventLoop: member.loop),
-            bytesMax: 1 << 20
-        )
-        self.toClient = LoopQueue(from: member.loop, to: clientPacer, bytesMax: .max)
+        let memberPacer = NIOLoopBound(member.pacer, eventLoop: member.loop)
+        self.toMember = LoopQueue(from: clientPacer, to: memberPacer, bytesMax: 1 << 20)
+        self.toClient = LoopQueue(from: memberPacer, to: clientPacer, bytesMax: .max)
     }
 }

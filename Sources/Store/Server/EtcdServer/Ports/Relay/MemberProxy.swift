@@ -21,7 +21,7 @@ final class MemberProxy: MemberAccess {
     }
 
     func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay) {
-        RelayedCall(context, way, self.link).start(method, request)
+        RelayedCall(method, request, context, way, self.link).start()
     }
 
     func open(_ method: Method, _ outlet: any StreamOutlet) -> any StreamHandler {

@@ -2,116 +2,141 @@ import GRPCTransport
 import NIOCore
 
 /// A unary call whose connection is on a client thread.
-final class RelayedCall: Sendable {
-    /// The port's callbacks hold only this, because the call holds the port.
-    fileprivate struct MemberState {
-        var isOpen = true
-        var onCancel: (() -> Void)?
-        var onWritable: (() -> Void)?
-        /// The bytes yet to come of a response in pieces.
-        var missingBytes = 0
-    }
-
+///
+/// It carries its request and its response itself, because a closure that captures only one object needs no
+/// allocation. Each variable belongs to one thread at a time, and the queues of the link order the handovers.
+final class RelayedCall: @unchecked Sendable {
     let context: CallContext
     private let link: MemberLink
-    private let port: NIOLoopBound<CallWay>
-    private let state: NIOLoopBoundBox<MemberState>
-    private let window = SendWindow()
+    private let method: Method
+    /// For the client thread.
+    private let port: CallWay
+    /// Set by one thread and then taken by the other.
+    private var request: ByteBuffer?
+    private var response: ResponseBytes?
+    // For the consensus thread.
+    private(set) var isOpen = true
+    private var cancelled: (() -> Void)?
+    private var flow: Flow?
+
+    /// The state of a response in pieces.
+    private struct Flow {
+        let window: SendWindow
+        let onWritable: () -> Void
+        var missingBytes: Int
+    }
 
     // On the client thread.
 
-    init(_ context: CallContext, _ port: CallWay, _ link: MemberLink) {
+    init(
+        _ method: Method,
+        _ request: ByteBuffer,
+        _ context: CallContext,
+        _ port: CallWay,
+        _ link: MemberLink
+    ) {
+        self.method = method
+        self.request = request
         self.context = context
+        self.port = port
         self.link = link
-        self.port = NIOLoopBound(port, eventLoop: link.clientLoop)
-        self.state = .makeBoxSendingValue(MemberState(), eventLoop: link.member.eventLoop)
     }
 
-    func start(_ method: Method, _ request: ByteBuffer) {
-        let (link, state) = (self.link, self.state)
-        link.toMember.send(bytes: request.readableBytes + self.context.metadataBytes) {
-            link.member.value.call(method, request, self.context, .other(self))
+    func start() {
+        let bytes = (self.request?.readableBytes ?? 0) + self.context.metadataBytes
+        self.link.toMember.send(bytes: bytes) { self.serve() }
+        switch self.port {
+        case .grpc(let call): call.onCancel { self.relayCancellation() }
+        case .other(let outlet): outlet.onCancel { self.relayCancellation() }
         }
-        self.port.value.onCancel(on: link.clientLoop) { link.toMember.send { state.cancel() } }
+    }
+
+    private func relayCancellation() { self.link.toMember.send { self.cancel() } }
+
+    private func deliver() {
+        if let response = self.response.take() { self.port.succeed(response) }
+    }
+
+    private func updateWindow(_ window: SendWindow, passed bytes: Int, isPortWritable: Bool) {
+        guard window.update(passed: bytes, isPortWritable: isPortWritable) else { return }
+        self.link.toMember.send { self.flow?.onWritable() }
     }
 }
 
 // On the consensus thread.
 
 extension RelayedCall: CallOutlet {
-    var isOpen: Bool { self.state.value.isOpen }
     var pieces: (any PieceOutlet)? { self }
 
+    private func serve() {
+        guard let request = self.request.take() else { return }
+        self.link.member.value.call(self.method, request, self.context, .other(self))
+    }
+
+    private func cancel() {
+        let cancelled = self.cancelled
+        self.close()
+        cancelled?()
+    }
+
+    private func close() {
+        self.isOpen = false
+        self.cancelled = nil
+        self.flow = nil
+    }
+
     func onCancel(_ body: @escaping () -> Void) {
-        if self.isOpen { self.state.value.onCancel = body } else { body() }
+        if self.isOpen { self.cancelled = body } else { body() }
     }
 
     func finish(_ result: Result<ByteBuffer, GRPCError>) {
         switch result {
         case .success(let response): self.succeed(ResponseBytes(response))
-        case .failure(let error): self.end { self.port.value.fail(error) }
+        case .failure(let error):
+            guard self.isOpen else { return }
+            self.close()
+            self.link.toClient.send { self.port.fail(error) }
         }
     }
 
     func succeed(_ response: ResponseBytes) {
-        self.end { self.port.value.succeed(response) }
-    }
-
-    func hold(_ share: ResponseShare) { self.link.toClient.send { self.port.value.hold(share) } }
-
-    private func end(with work: @escaping LoopQueue.Work) {
         guard self.isOpen else { return }
-        self.state.close()
-        self.link.toClient.send(work)
+        self.close()
+        self.response = response
+        self.link.toClient.send { self.deliver() }
     }
+
+    func hold(_ share: ResponseShare) { self.link.toClient.send { self.port.hold(share) } }
 }
 
 extension RelayedCall: PieceOutlet {
-    var isWritable: Bool { self.isOpen && self.window.isOpen }
+    var isWritable: Bool { self.flow?.window.isOpen ?? false }
 
     func begin(length: Int, onWritable: @escaping () -> Void) {
-        let (link, state, window) = (self.link, self.state, self.window)
-        state.value.missingBytes = length
-        state.value.onWritable = onWritable
-        link.toClient.send {
-            self.port.value.pieces?.begin(length: length) {
-                guard window.update(isPortWritable: true) else { return }
-                link.toMember.send { state.resume() }
+        guard self.isOpen else { return }
+        let window = SendWindow()
+        self.flow = Flow(window: window, onWritable: onWritable, missingBytes: length)
+        self.link.toClient.send {
+            // The port keeps this closure, and the call keeps the port.
+            self.port.pieces?.begin(length: length) { [weak self = self] in
+                self?.updateWindow(window, passed: 0, isPortWritable: true)
             }
             // The port may have refused the length.
-            if !self.port.value.isOpen { link.toMember.send { state.cancel() } }
+            if !self.port.isOpen { self.relayCancellation() }
         }
     }
 
     func send(_ piece: ByteBuffer) { self.send(ResponseBytes(piece)) }
 
     func send(_ piece: ResponseBytes) {
-        guard self.isOpen else { return }
-        self.state.value.missingBytes -= piece.count
-        if self.state.value.missingBytes == 0 { self.state.close() }
-        self.window.add(piece.count)
+        guard let window = self.flow?.window else { return }
+        self.flow?.missingBytes -= piece.count
+        if self.flow?.missingBytes == 0 { self.close() }
+        window.add(piece.count)
         self.link.toClient.send {
-            guard self.port.value.isOpen, let port = self.port.value.pieces else { return }
+            guard self.port.isOpen, let port = self.port.pieces else { return }
             port.send(piece)
-            guard self.window.update(passed: piece.count, isPortWritable: port.isWritable) else {
-                return
-            }
-            self.link.toMember.send { self.state.resume() }
+            self.updateWindow(window, passed: piece.count, isPortWritable: port.isWritable)
         }
     }
-}
-
-extension NIOLoopBoundBox<RelayedCall.MemberState> {
-    fileprivate func close() {
-        self.value.isOpen = false
-        self.value.onCancel = nil
-    }
-
-    fileprivate func cancel() {
-        let onCancel = self.value.onCancel
-        self.close()
-        onCancel?()
-    }
-
-    fileprivate func resume() { self.value.onWritable?() }
 }
