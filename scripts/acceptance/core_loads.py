@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from cluster import AcceptanceError, Certificates, Cluster, Member
 from figures import Figures, cell
+from http2_frames import ACKNOWLEDGE, DATA, END_STREAM, HEADERS, PREFACE, SETTINGS, call_frames, frame
 from process_threads import Thread, cpu_clock, threads
 from store_loads import FIRST_LARGE_KEY, WORKING_SET, bench, generator
 from wire_encoding import message
@@ -30,9 +31,6 @@ LOADS = {
     "read": ("linearizable", 1000),
     "put": ("puts", 1000),
 }
-DATA, HEADERS, SETTINGS = 0, 1, 4
-END_STREAM = ACKNOWLEDGE = 1
-END_HEADERS = 4
 
 
 class Usage(NamedTuple):
@@ -68,19 +66,10 @@ def generate(member: Member, kind: str, clients: int, seconds: int) -> tuple[int
     return operations * (clients if kind == "events" else 1), samples[1].since(samples[0])
 
 
-def frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
-    return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
-
-
 def read_once(connection: socket.socket) -> None:
     """Starts HTTP/2, and makes one serializable read of a missing key."""
-    headers = {":method": "POST", ":scheme": "https", ":path": "/etcdserverpb.KV/Range", ":authority": "127.0.0.1",
-               "content-type": "application/grpc", "te": "trailers"}
-    block = "".join(f"\0{len(name):c}{name}{len(value):c}{value}" for name, value in headers.items()).encode()
     request = message({1: b"missing", 7: 1})
-    connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0)
-                       + frame(HEADERS, END_HEADERS, 1, block)
-                       + frame(DATA, END_STREAM, 1, len(request).to_bytes(5, "big") + request))
+    connection.sendall(PREFACE + frame(SETTINGS, 0, 0) + call_frames(1, "/etcdserverpb.KV/Range", request, "https"))
     is_answered = False
     with connection.makefile("rb") as incoming:
         while len(head := incoming.read(9)) == 9:
