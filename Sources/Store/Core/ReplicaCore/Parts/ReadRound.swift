@@ -1,3 +1,7 @@
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The unanswered ReadIndex requests of a member, and the reads that wait for them.
 ///
 /// A slow request may be lost, so it is retried under a new ID. It may also be merely late, so every
@@ -42,6 +46,10 @@ struct ReadRound {
 
     /// Removes the attempts whose answers would confirm no read, and returns their IDs.
     mutating func dropUnneeded() -> [UInt64] {
+        #if PlantedBugs
+        // This bug repeats one ID until it is answered, whichever reads wait by then.
+        if PlantedBug.readIDReused.isAlive { return [] }
+        #endif
         let ids = self.attempts.prefix(while: \.reads.isEmpty).map(\.id)
         self.attempts.removeFirst(ids.count)
         return ids
