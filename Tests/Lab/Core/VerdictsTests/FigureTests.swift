@@ -430,6 +430,32 @@ private typealias Run = TimedRun
         #expect(run.course.outages[0].failedRequests.application.text == share)
     }
 
+    /// For half a second reads end with "leader changed", and later ones wait until `resumes`.
+    @Test(arguments: [(5_900, 0), (6_450, 0.05)] as [(Int64, Double)])
+    func `a read that is repeated in vain counts as failed`(resumes: Int64, share: Double) {
+        var run = Run { _, _ in .unsent }
+        run.history.header = [.init("clientTimeout", "1000000000")]
+        let read = Transaction(success: [.range(RangeStep(key: run.history.symbols.intern("a")))])
+        let error = run.history.label("etcdserver: leader changed")
+        for time in stride(from: Int64(0), through: 10_000, by: 100) {
+            let id = run.history.invoke(
+                process: History.firstCanaryProcess,
+                member: 0,
+                label: 0,
+                transaction: read,
+                at: time * Run.millisecond
+            )
+            let end = ((5_500..<resumes).contains(time) ? resumes : time + 1) * Run.millisecond
+            if (5_000..<5_500).contains(time) {
+                run.history.complete(id, outcome: .fail, error: error, at: end)
+            } else {
+                let answer = TransactionAnswer(revision: 1, term: 2, results: [.init()])
+                run.history.complete(id, with: answer, at: end)
+            }
+        }
+        #expect(abs(run.course.failedRequests.application.share - share) < 0.001)
+    }
+
     @Test(arguments: [3, 5])
     func `a restarted winner that is first named in the old term has one election`(term: Int) throws
     {

@@ -15,17 +15,6 @@ import Verdicts
         return first..<first + (Environment.get("TERN_MEASURED_SEEDS").flatMap { UInt64($0) } ?? 8)
     }
 
-    /// In this run a frozen member answers its reads with "leader changed", and no leader follows in time.
-    @Test func `a read that is repeated in vain counts as failed`() throws {
-        let run = MeasuredRun(SwarmOptions(measured: 307), hasCanary: true)
-        let course = try #require(run.result.judgement?.course)
-        var comparison = TruthComparison(course, with: run, hasCanary: true)
-        var tally = Tally()
-        comparison.compareFailedRequests(&tally)
-        #expect(tally.positiveShares > 0)
-        #expect(comparison.differences == [])
-    }
-
     /// A sync blocks the Raft loop of etcd as a pause does, but the lab sees no change of the process.
     @Test(arguments: [1, 2, 3] as [UInt64])
     func `a leader that freezes unseen is lost when it falls silent`(seed: UInt64) throws {
