@@ -244,9 +244,11 @@ extension World {
     }
 
     /// A read at the end that failed is tried again: nothing is wrong any more.
+    ///
+    /// A member that has just joined may learn only now that it is a learner, which serves none.
     func readAgain(_ call: Call) {
         self.finalReads -= 1
-        self.readAll(call.node)
+        if self.nodes[call.node].core?.isLearner != true { self.readAll(call.node) }
     }
 
     /// In what members differ, nil when they have converged.
