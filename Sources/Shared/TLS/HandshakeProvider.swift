@@ -39,7 +39,7 @@ package enum HandshakeProvider {
             .flatMap { ["AES-128-\($0)", "AES-256-\($0)"] } + ["ChaCha20-Poly1305"]
     )
 
-    /// The default provider; nil if `openssl.cnf` asks for another one or for FIPS, which must then hold.
+    /// The default provider; nil if `openssl.cnf` asks for another one, FIPS or another random generator.
     private nonisolated(unsafe) static let original: OpaquePointer? = {
         var active: [OpaquePointer?] = []
         guard OPENSSL_init_ssl(UInt64(OPENSSL_INIT_LOAD_CONFIG), nil) == 1 else { return nil }
@@ -55,7 +55,9 @@ package enum HandshakeProvider {
         }
         guard result == 1,
             active.map({ String(cString: OSSL_PROVIDER_get0_name($0)) }) == ["default"],
-            EVP_default_properties_is_fips_enabled(nil) == 0
+            EVP_default_properties_is_fips_enabled(nil) == 0,
+            let generator = RAND_get0_primary(nil),
+            EVP_RAND_is_a(EVP_RAND_CTX_get0_rand(generator), "CTR-DRBG") == 1
         else { return nil }
         return active[0]
     }()

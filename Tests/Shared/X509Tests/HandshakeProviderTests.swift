@@ -59,6 +59,13 @@ import X509Support
         }
     }
 
+    @Test func `it is not used if the system asks for another random generator`() async {
+        await #expect(processExitsWith: .success) {
+            let generator = "random = rules\n[rules]\nrandom = HASH-DRBG\ndigest = SHA256"
+            exit(try Self.isInUse(configuration: generator) ? 1 : 0)
+        }
+    }
+
     /// For a new process only, because OpenSSL reads its configuration once.
     private static func isInUse(configuration: String) throws -> Bool {
         let directory = try TemporaryDirectory()

@@ -12,7 +12,7 @@ final class Authorities: Sendable {
     let origin: String
     /// Describes the parts of a CA file that may have been meant as a CA, and are not trusted.
     let omissions: TLSError?
-    /// Those of the chains that have led to these authorities.
+    /// The correct signatures of chains that led to these authorities.
     let signatures = KnownSignatures()
 
     /// As in etcd, a block's label does not matter.
