@@ -259,6 +259,10 @@ public final class ReplicaCore<Store: Backend> {
     public var proposalCounts: (pending: Int, failed: Int) {
         (self.proposals.pending.openCount, self.proposals.pending.givenUpCount)
     }
+    /// Whether a write or a read has yet to be answered.
+    public var hasPendingRequests: Bool {
+        self.proposals.pending.openCount > 0 || self.reads.isWaiting
+    }
     public var revision: Int64 { self.keyspace.currentRevision }
     /// The members, as far as this one knows.
     public var members: [ClusterMember] {

@@ -39,8 +39,21 @@ extension Member {
         self.endWatches()
         let done = self.loop.makePromise(of: Void.self)
         closed.cascade(to: done)
-        self.loop.scheduleTask(in: Self.drainTime) { done.succeed() }
-        done.futureResult.assumeIsolated().whenComplete { _ in body() }
+        let timer = self.loop.assumeIsolated().scheduleTask(in: Self.drainTime) {
+            self.awaitCallsInFlight(then: done)
+        }
+        done.futureResult.assumeIsolated().whenComplete { _ in
+            timer.cancel()
+            body()
+        }
+    }
+
+    /// Gives the calls that wait for distant members the time of one more read, which takes as long.
+    private func awaitCallsInFlight(then done: EventLoopPromise<Void>) {
+        guard self.core.leader != 0, self.core.hasPendingRequests else { return done.succeed() }
+        self.ask(.readBarrier, by: .member) { _ in done.succeed() }
+        let limit = TimeAmount.milliseconds(2 * Int64(self.configuration.electionMilliseconds))
+        self.loop.scheduleTask(in: limit) { done.succeed() }
     }
 
     private func endWatches() {

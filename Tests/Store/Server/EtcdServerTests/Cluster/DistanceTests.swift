@@ -1,3 +1,4 @@
+import Glibc
 import NIOCore
 import TestSupport
 import Testing
@@ -57,6 +58,28 @@ import Testing
         _ = try await stage.etcdctl(sites[1].client, "get", "key")
         try sites[2].start(on: stage, among: sites, timing, "--initial-cluster-state=existing")
         try await stage.hear("c", "peer became active")
+    }
+
+    /// The put takes 1.6 s, which is longer than calls have to finish on a fast network.
+    @Test func `a follower that stops answers the put that it has forwarded`() async throws {
+        let stage = try Stage()
+        var sites: [Site] = []
+        for name in ["a", "b"] { sites.append(try await Site(name, latency: .milliseconds(400))) }
+        defer { for site in sites { site.relay.close() } }
+        try sites[0].start(on: stage, among: sites, "--election-timeout=3000")
+        // It never campaigns, so it is the follower.
+        try sites[1].start(on: stage, among: sites, "--election-timeout=50000")
+        for site in sites { try await stage.hear(site.name, Stage.ready) }
+        let flags = ["--endpoints=\(sites[1].client)", "--command-timeout=60s"]
+        try stage.start("put", [try ToolLookup.etcdctl()] + flags + ["put", "key", "value"])
+        let started = #"grpc_server_started_total{grpc_method="Put""#
+        let hasArrived = try await eventually {
+            askHTTP(sites[1].clientPort, "GET /metrics").split(separator: "\n")
+                .contains { $0.hasPrefix(started) && $0.hasSuffix(" 1") }
+        }
+        try #require(hasArrived)
+        stage.end("b", by: SIGTERM)
+        try await stage.hear("put", "OK")
     }
 
     /// A renewal takes 600 ms: to the leader, to its quorum, and back.

@@ -131,14 +131,16 @@ final class V2Service {
 
     // The first write.
 
-    /// Calls `body` when all peers have said what they run, or have had two seconds for it: members that
+    /// Calls `body` when all peers have said what they run, or have had their time for it: members that
     /// start together serve clients before they have all heard each other.
     func awaitPeers(of member: Member, _ body: @escaping () -> Void) {
         guard !member.core.v2Unheard.isEmpty else { return body() }
         self.awaiting.append(body)
         guard self.awaiting.count == 1 else { return }
         for id in member.core.v2Unheard { member.askVersion(of: id) }
-        self.look(at: member, until: .now() + .seconds(2))
+        // A question on a new connection takes up to three round trips.
+        let milliseconds = 2 * max(1_000, member.configuration.electionMilliseconds)
+        self.look(at: member, until: .now() + .milliseconds(Int64(milliseconds)))
     }
 
     private func look(at member: Member, until deadline: NIODeadline) {
