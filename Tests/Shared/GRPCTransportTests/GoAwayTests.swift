@@ -58,9 +58,8 @@ extension `The gRPC transport` {
                 RawFrame.request($0, "/test.Peer/Never").bytes + RawFrame.reset($0, 8).bytes
             }
             raw.send(flood + Self.call(13))
-            try #require(try await eventually { !raw.frames(RawFrame.Kind.goAway).isEmpty })
-            await server.stop()
             try await Self.expectTruth(about: 13, raw, server)
+            await server.stop()
         }
 
         @Test func `is true for a call behind a breach of the protocol`() async throws {

@@ -86,9 +86,12 @@ extension HTTP2Handler {
         let (typeIndex, lastStreamIndex) = (start + 3, start + 9)
         let type = self.output.getInteger(at: typeIndex, as: UInt8.self)
         guard type == UInt8(NGHTTP2_GOAWAY.rawValue),
-            let last = self.output.getInteger(at: lastStreamIndex, as: Int32.self)
+            let last = self.output.getInteger(at: lastStreamIndex, as: Int32.self),
+            last < self.lastAcceptedStreamID
         else { return }
-        self.output.setInteger(max(last, self.lastAcceptedStreamID), at: lastStreamIndex)
+        self.output.setInteger(self.lastAcceptedStreamID, at: lastStreamIndex)
+        // nghttp2 drops those streams, and their client must not wait for them.
+        self.closesAfterFlush = true
     }
 
     private final func handOver(_ context: ChannelHandlerContext) {
