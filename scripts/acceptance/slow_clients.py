@@ -1,7 +1,9 @@
 """Checks the memory of one member, and what its other clients see, while clients read slowly or not at all.
 
     stalled-lists      16 threads, 100 MB, 1,000 stalled lists and ten bursts: under 600 MiB, and less afterwards
-    frozen-connection  1,500 unread responses of 0.9 MB take little memory, and all arrive in the end
+    frozen-connection  2,000 unread responses of 0.9 MB, to reads and writes, take little memory, and all arrive
+    many-small-reads   nor do unread responses of 60 KB on many connections end a member under a memory limit
+    kept-lists         a list that a compaction has buffered, or a large sorted one, holds up no other read
     crowd              under a memory limit, stalled reads are ended for a healthy one; a slow one and a watch are not
     large-transaction  a read of 300 MB through the gateway takes little memory, and fails no put
     busy-readers       lists that are being read survive a compaction
@@ -28,10 +30,11 @@ from cluster import AcceptanceError, CheckFailed, Cluster, Member, eventually
 from http2_frames import DATA, DEFAULT_WINDOW, LARGEST_WINDOW, REFUSED_STREAM, Connection
 from process_threads import anonymous_mebibytes
 from storeclient import Client, rpc
-from wire_encoding import message
+from wire_encoding import field, message
 
-RANGE, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.Watch/Watch"
+RANGE, TXN, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/Txn", "/etcdserverpb.Watch/Watch"
 MEGABYTE = 1_000_000
+MEMORY_LIMIT = ["prlimit", f"--data={450 << 20}"]
 
 
 def require(condition: object, failure: str) -> None:
@@ -63,7 +66,9 @@ def fill(client: Client, prefix: bytes, count: int, size: int) -> bytes:
 def metric(member: Member, name: str) -> float:
     with urllib.request.urlopen(f"{member.client}/metrics", timeout=60) as response:
         lines = response.read().decode().splitlines()
-    return next((float(line.split()[1]) for line in lines if line.startswith(f"{name} ")), 0)
+    values = [float(line.split()[1]) for line in lines if line.startswith(f"{name} ")]
+    require(values, f"there is no metric {name}")
+    return values[0]
 
 
 def settle(member: Member) -> None:
@@ -163,25 +168,66 @@ def frozen_connection(options: argparse.Namespace, directory: str) -> str:
         requests = [fill(client, b"many", 900, 1000), fill(client, b"one", 1, 900_000)]
         with observed(member) as sizes:
             frozen = [ask(member, request, times=500, window=DEFAULT_WINDOW) for request in requests]
-            frozen.append(Connection(member.address, DEFAULT_WINDOW))
-            frozen[-1].call(f"{RANGE}Stream", requests[1], times=500)
+            put_and_read = field(2, field(2, message({1: b"other"}))) + field(2, field(1, requests[0]))
+            for path, request in ((f"{RANGE}Stream", requests[1]), (TXN, put_and_read)):
+                frozen.append(Connection(member.address, DEFAULT_WINDOW))
+                frozen[-1].call(path, request, times=500)
             settle(member)
             require_whole(ask(member, requests[0]), 900_000)
             time.sleep(4)  # Longer than a stalled read is kept when room is short.
             for connection in frozen:
                 require_whole(connection, 900_000)
         growth = max(sizes) - sizes[0]
-        require(growth < 200, f"the member grew by {growth:.0f} MiB")
+        require(growth < 250, f"the member grew by {growth:.0f} MiB")
         require_empty_budget(member)
     return f"the member grew by {growth:.0f} MiB"
+
+
+def many_small_reads(options: argparse.Namespace, directory: str) -> str:
+    with running(options, directory, wrapper=MEMORY_LIMIT) as (member, client):
+        request = fill(client, b"key", 1, 60_000)
+        with observed(member) as sizes:
+            frozen = [Connection(member.address, window=0) for _ in range(20)]
+            for connection in frozen * 10:
+                connection.call(RANGE, request, times=50)
+            settle(member)
+        growth = max(sizes) - sizes[0]
+        require(growth < 200, f"the member grew by {growth:.0f} MiB")
+    return f"the member grew by {growth:.0f} MiB"
+
+
+def begin(connection: Connection) -> Connection:
+    """Reads up to the start of the first response."""
+    while connection.read_frame().kind != DATA:
+        pass
+    return connection
+
+
+def kept_lists(options: argparse.Namespace, directory: str) -> str:
+    with running(options, directory) as (member, client):
+        everything, other = fill(client, b"list", 110, MEGABYTE), fill(client, b"key", 1, 100_000)
+        paused = begin(ask(member, everything, window=DEFAULT_WINDOW))
+        compact(client)
+        paused.call(RANGE, other)
+        paused.grant(3, MEGABYTE)
+        while not paused.responses[3].has_ended:
+            paused.read_frame()
+        require_whole(paused, 100_000)
+        require(paused.responses[1].received > 110 * MEGABYTE, "the buffered list is incomplete")
+        fill(client, b"list", 220, MEGABYTE)
+        descending_by_value = message({5: 2, 6: 4})
+        paused = begin(ask(member, everything + descending_by_value, window=DEFAULT_WINDOW))
+        require_whole(ask(member, other), 100_000)
+        time.sleep(4)  # Longer than a stalled read is kept when room is short.
+        require_whole(paused, 220 * MEGABYTE)
+        require_empty_budget(member)
+    return "both lists and the reads beside them are complete"
 
 
 def watch(member: Member, key: bytes) -> Connection:
     connection = Connection(member.address, DEFAULT_WINDOW)
     connection.call(WATCH, message({1: message({1: key})}), ends=False)
-    while connection.read_frame().kind != DATA:
-        pass
-    return connection
+    return begin(connection)
 
 
 def write_events(client: Client, key: bytes, count: int, size: int) -> None:
@@ -201,7 +247,7 @@ def require_events(watcher: Connection, size: int) -> None:
 
 
 def crowd(options: argparse.Namespace, directory: str) -> str:
-    with running(options, directory, wrapper=["prlimit", f"--data={450 << 20}"]) as (member, client):
+    with running(options, directory, wrapper=MEMORY_LIMIT) as (member, client):
         page, everything = fill(client, b"page", 900, 1000), fill(client, b"list", 200, 100_000)
         watcher = watch(member, b"watched")
         write_events(client, b"watched", 10, 100_000)
@@ -241,10 +287,7 @@ def large_transaction(options: argparse.Namespace, directory: str) -> str:
 def busy_readers(options: argparse.Namespace, directory: str) -> str:
     with running(options, directory) as (member, client), concurrent.futures.ThreadPoolExecutor(8) as pool:
         everything = fill(client, b"list", 600, 100_000)
-        readers = [ask(member, everything) for _ in range(8)]
-        for reader in readers:
-            while reader.read_frame().kind != DATA:
-                pass
+        readers = [begin(ask(member, everything)) for _ in range(8)]
         results = [pool.submit(require_whole, reader, 60 * MEGABYTE) for reader in readers]
         seconds = compact(client)
         for result in results:
@@ -255,12 +298,7 @@ def busy_readers(options: argparse.Namespace, directory: str) -> str:
 
 def busy_watcher(options: argparse.Namespace, directory: str) -> str:
     with running(options, directory) as (member, client), concurrent.futures.ThreadPoolExecutor(1) as pool:
-        # A few events are buffered, so the compaction finishes before the watcher reads.
-        watcher = watch(member, b"few")
-        write_events(client, b"few", 10, 100_000)
-        compact(client)
-        require_events(watcher, MEGABYTE)
-        # For more it waits.
+        # The compaction waits for a watcher that reads.
         watcher = watch(member, b"many")
         write_events(client, b"many", 40, MEGABYTE)
         compaction = pool.submit(compact, client)
@@ -268,18 +306,24 @@ def busy_watcher(options: argparse.Namespace, directory: str) -> str:
             time.sleep(4)
         require_events(watcher, 40 * MEGABYTE)
         compaction.result()
-        # But not for a watcher that has stopped.
-        watcher = watch(member, b"stopped")
+        # It does not wait for those that have stopped.
+        stopped = [watch(member, b"stopped") for _ in range(14)]
         write_events(client, b"stopped", 20, MEGABYTE)
         seconds = compact(client, timeout=25)
-        watcher.close()
+        # Beside them, a few events are still buffered, so the compaction finishes before the watcher reads.
+        watcher = watch(member, b"few")
+        write_events(client, b"few", 10, 100_000)
+        compact(client)
+        require_events(watcher, MEGABYTE)
+        for watcher in stopped:
+            watcher.close()
         require_empty_budget(member)
-    return f"a stopped watcher delayed the compaction by {seconds:.1f} s"
+    return f"stopped watchers delayed the compaction by {seconds:.1f} s"
 
 
 def trickle(options: argparse.Namespace, directory: str) -> str:
     with running(options, directory) as (member, client):
-        reader = ask(member, fill(client, b"list", 130, MEGABYTE), window=DEFAULT_WINDOW)
+        reader = ask(member, fill(client, b"list", 170, MEGABYTE), window=DEFAULT_WINDOW)
         watcher = watch(member, b"watched")
         write_events(client, b"watched", 30, MEGABYTE)
         with repeating(lambda: reader.read_more(16_384), 0.1), repeating(lambda: watcher.read_more(16_384), 0.1):
@@ -292,5 +336,6 @@ def trickle(options: argparse.Namespace, directory: str) -> str:
 if __name__ == "__main__":
     usage = checks.parser(__doc__)
     sys.exit(checks.run_chosen(
-        [stalled_lists, frozen_connection, crowd, large_transaction, busy_readers, busy_watcher, trickle],
+        [stalled_lists, frozen_connection, many_small_reads, kept_lists, crowd,
+         large_transaction, busy_readers, busy_watcher, trickle],
         usage, usage.parse_args()))

@@ -38,7 +38,7 @@ static void report(int signal) {
     // A failed allocation traps too, and leaves its error number in the thread.
     int lacks_memory = errno == ENOMEM && signal != SIGBUS;
     say("fatal: the program ended itself: ");
-    say(lacks_memory ? "it ran out of memory" : cause(signal));
+    say(lacks_memory ? "an allocation had failed" : cause(signal));
     say("; it went on from these places in its code:\n");
     void *frames[FRAMES_MAX];
     backtrace_symbols_fd(frames, backtrace(frames, FRAMES_MAX), STDERR_FILENO);

@@ -152,6 +152,25 @@ extension Keyspace {
         return revision
     }
 
+    /// The size of a range's current rows, or of `limit` of them if that is positive.
+    ///
+    /// It looks at about `keysLeft` keys, or at one, and takes the rest to be alike.
+    public func estimateBytes(
+        _ key: [UInt8],
+        _ end: [UInt8],
+        limit: Int64,
+        keysLeft: inout Int
+    ) -> Int {
+        let wanted = limit > 0 ? Int(limit) : Int.max
+        let visits = max(1, keysLeft)
+        let sample = min(wanted, visits)
+        let total = self.find(key, end, at: self.currentRevision, limit: sample, visits: visits)
+        keysLeft -= total == nil ? visits : self.found.count
+        guard !self.found.isEmpty else { return 0 }
+        let bytes = self.found.reduce(0) { $0 + Int($1.state.rowBytes) }
+        return bytes / self.found.count * min(wanted, total ?? self.countLive(key, end))
+    }
+
     /// Collects the keys of a range in `found`, at most `limit` of them, and counts all.
     func find(
         _ key: [UInt8],

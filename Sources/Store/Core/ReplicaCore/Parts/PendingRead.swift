@@ -61,7 +61,7 @@ struct PendingReads {
     var round = ReadRound()
     /// Confirmed reads that wait for the applied index to reach their read index, oldest first.
     var confirmed: [(index: UInt64, reads: [PendingRead])] = []
-    /// Reads that are ready but exceeded the response budget of one `flush`, oldest first.
+    /// Reads that are ready but did not fit into one `flush`, oldest first.
     var postponed: [PendingRead] = []
     /// Requests that only a leader can answer, while none is known.
     var leaderless: [PendingRead] = []

@@ -19,7 +19,7 @@ extension ReplicaCore {
         if done > 0 { self.reads.confirmed.removeFirst(done) }
     }
 
-    /// Serves a read, but postpones a range or transaction if the response budget is spent or
+    /// Serves a read, but postpones a range or transaction if this flush has answered enough or
     /// others are queued.
     func serveOrPostpone(_ read: PendingRead) {
         guard read.mayBeLong, self.hasAnsweredEnough || !self.reads.postponed.isEmpty else {
@@ -29,7 +29,7 @@ extension ReplicaCore {
         self.out.hasMore = true
     }
 
-    /// Serves postponed reads, oldest first, within this flush's response budget.
+    /// Serves postponed reads, oldest first, until this flush has answered enough.
     private func servePostponed() {
         guard !self.reads.postponed.isEmpty else { return }
         var done = 0
@@ -41,7 +41,7 @@ extension ReplicaCore {
         self.out.hasMore = self.out.hasMore || !self.reads.postponed.isEmpty
     }
 
-    /// Whether this flush has spent its response budget, beyond which reads would delay watchers
+    /// Whether this flush has answered so much that more reads would delay watchers
     /// and peers.
     private var hasAnsweredEnough: Bool {
         self.answers.bytes.count + self.out.readWork.bytes >= 2 * self.options.sliceBytes

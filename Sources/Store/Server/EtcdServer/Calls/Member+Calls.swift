@@ -130,8 +130,7 @@ extension Member {
     /// Has the core answer a call.
     func ask(_ request: ReplicaRequest, for call: Call) {
         let token = self.pending.add(.call(call), isRedirectable: call.isRedirectable)
-        if request.readsKeys { self.pending.setRead(token, PendingCalls.Read(request: request)) }
-        self.core.request(token, request, by: call.caller)
+        self.request(request, of: call, token)
         self.scheduleTurn()
     }
 

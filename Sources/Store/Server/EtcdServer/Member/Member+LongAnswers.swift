@@ -11,9 +11,8 @@ struct LongAnswer {
     var outlet: (any PieceOutlet)?
     /// How many bytes the outlet has yet to get.
     var missingBytes = 0
-    /// Its part of the budget, which covers `sortingBytes` and the latest piece.
+    /// Its part of the budget, which covers the latest piece.
     var share: ResponseShare?
-    var sortingBytes = 0
     /// Whether the share covers all of the rest instead, so that it need not wait for the client.
     var isBuffered = false
 }
@@ -38,10 +37,13 @@ extension Member {
             let buffered = self.longAnswers[token]?.buffered
         else { return }
         let length = buffered.count + remainder
-        var answer = LongAnswer(outlet: outlet, missingBytes: length, sortingBytes: sortingBytes)
-        switch self.findRoom(for: token, bytes: buffered.count + sortingBytes) {
+        var answer = LongAnswer(outlet: outlet, missingBytes: length)
+        switch self.findRoom(for: token, bytes: buffered.count) {
         case .uncounted: break
-        case .admitted(let share): answer.share = share
+        case .admitted(let share):
+            answer.share = share
+            // One large sort must leave room for other reads.
+            self.budget.keep(min(sortingBytes, self.budget.ledger.bytesMax / 4), for: share)
         case .postponed: return
         }
         self.longAnswers[token] = answer
@@ -65,8 +67,8 @@ extension Member {
     /// Called while a compaction or a received snapshot waits for a blocked answer.
     func hurry(answer token: UInt64, isOverdue: Bool) {
         guard let answer = self.longAnswers[token], let share = answer.share else { return }
-        if answer.missingBytes <= self.budget.room / 2 {
-            self.budget.grow(share, by: answer.missingBytes)
+        if answer.missingBytes <= self.budget.ledger.spareRoom {
+            self.budget.keep(answer.missingBytes, for: share)
             self.longAnswers[token]?.isBuffered = true
             self.unblock(token)
         } else if isOverdue || share.isStalled {
@@ -85,7 +87,7 @@ extension Member {
         outlet.send(piece)
         guard let answer = self.longAnswers[token], !answer.isBuffered else { return }
         if let share = answer.share {
-            self.budget.resize(share, to: answer.sortingBytes + piece.count)
+            self.budget.resize(share, to: piece.count)
         }
         if !outlet.isWritable { self.core.blockAnswer(token, true) }
     }

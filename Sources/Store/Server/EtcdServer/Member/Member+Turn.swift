@@ -19,7 +19,7 @@ extension Member {
         defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
         let holdsWrites = self.postponeWritesIfGathering()
-        self.core.limitChunks(to: self.budget.chunkBytesMax)
+        self.core.limitChunks(to: self.budget.ledger.chunkBytesMax)
         self.core.flush(into: &self.effects, holdsWrites: holdsWrites) {
             self.pending.isRedirectable($0)
         }
@@ -83,7 +83,7 @@ extension Member {
             }
             let begun = self.takeLongAnswer(reply.token)
             let unsent = (begun?.buffered.count ?? 0) + message.count
-            if unsent > ResponseBudget.uncountedBytesMax, case .message = reply.result {
+            if unsent > ResponseLedger.uncountedBytesMax, case .message = reply.result {
                 if case .postponed = self.findRoom(for: reply.token, bytes: unsent) { continue }
             }
             switch self.pending.take(reply.token) {

@@ -16,10 +16,11 @@ struct PendingCalls {
         case forward(UInt64)
     }
 
-    /// What a read needs in case its response finds no room.
-    struct Read {
+    /// A call whose response counts against the budget.
+    struct Reservation {
+        /// A read is served again if its response finds no room.
         let request: ReplicaRequest
-        /// The room that it has waited for.
+        /// The room that the call already has.
         var share: ResponseShare?
     }
 
@@ -27,7 +28,7 @@ struct PendingCalls {
         var generation: UInt32 = 0
         var isRedirectable = false
         var waiter: Waiter?
-        var read: Read?
+        var reservation: Reservation?
     }
 
     private var slots: [Slot] = []
@@ -51,13 +52,13 @@ struct PendingCalls {
     /// Who waits under a token; nil when the token is out of date.
     func waiter(_ token: UInt64) -> Waiter? { self.slot(token).flatMap { self.slots[$0].waiter } }
 
-    mutating func setRead(_ token: UInt64, _ read: Read) {
-        if let slot = self.slot(token) { self.slots[slot].read = read }
+    mutating func reserve(_ token: UInt64, _ reservation: Reservation) {
+        if let slot = self.slot(token) { self.slots[slot].reservation = reservation }
     }
 
-    mutating func takeRead(_ token: UInt64) -> Read? {
+    mutating func takeReservation(_ token: UInt64) -> Reservation? {
         guard let slot = self.slot(token) else { return nil }
-        return self.slots[slot].read.take()
+        return self.slots[slot].reservation.take()
     }
 
     func isRedirectable(_ token: UInt64) -> Bool {
@@ -77,7 +78,7 @@ struct PendingCalls {
         guard let slot = self.slot(token), let waiter = self.slots[slot].waiter.take() else {
             return nil
         }
-        self.slots[slot].read = nil
+        self.slots[slot].reservation = nil
         self.slots[slot].generation &+= 1
         self.free.append(UInt32(slot))
         return waiter

@@ -29,13 +29,33 @@ extension Member {
         case postponed
     }
 
-    /// Finds room for a response and gives its port the share. The response to a write is never held back.
+    /// Passes a call's request to the core. A write that would return much first waits for room, because
+    /// its response cannot be dropped.
+    func request(_ request: ReplicaRequest, of call: Call, _ token: UInt64) {
+        if request.readsKeys {
+            self.pending.reserve(token, PendingCalls.Reservation(request: request))
+            return self.core.request(token, request, by: call.caller)
+        }
+        let bytes = self.core.returnedBytes(of: request)
+        guard bytes > ResponseLedger.smallBytesMax else {
+            return self.core.request(token, request, by: call.caller)
+        }
+        let account = ResponseLedger.Account(.write, on: call.connection)
+        guard let share = self.budget.admit(bytes, to: account) else {
+            return self.wait(for: bytes, in: account, request, of: call, token)
+        }
+        self.request(request, of: call, token, with: share)
+    }
+
+    /// Finds room for a response that has been built, and gives its port the share.
     func findRoom(for token: UInt64, bytes: Int) -> Admission {
-        guard let read = self.pending.takeRead(token),
+        guard let reservation = self.pending.takeReservation(token),
             case .call(let call)? = self.pending.waiter(token)
         else { return .uncounted }
-        guard let share = read.share ?? self.budget.admit(bytes, on: call.connection) else {
-            self.postpone(read.request, of: call, token, bytes: bytes)
+        let account = ResponseLedger.Account(.init(readOf: bytes), on: call.connection)
+        guard let share = reservation.share ?? self.budget.admit(bytes, to: account) else {
+            if self.takeLongAnswer(token) != nil { self.core.cancel(token) }
+            self.wait(for: bytes, in: account, reservation.request.afterReadIndex, of: call, token)
             return .postponed
         }
         self.budget.resize(share, to: bytes)
@@ -43,18 +63,32 @@ extension Member {
         return .admitted(share)
     }
 
-    private func postpone(_ request: ReplicaRequest, of call: Call, _ token: UInt64, bytes: Int) {
+    private func wait(
+        for bytes: Int,
+        in account: ResponseLedger.Account,
+        _ request: ReplicaRequest,
+        of call: Call,
+        _ token: UInt64
+    ) {
         guard call.way.isOpen else { return self.giveUp(token) }
-        if self.takeLongAnswer(token) != nil { self.core.cancel(token) }
         call.way.onCancel(on: self.loop) { self.giveUp(token) }
-        self.budget.wait(for: bytes, on: call.connection) {
+        self.budget.wait(for: bytes, in: account) {
             self.pending.waiter(token) != nil
         } then: { share in
-            self.pending.setRead(token, PendingCalls.Read(request: request, share: share))
             self.beginTurn()
-            self.core.request(token, request.afterReadIndex, by: call.caller)
+            self.request(request, of: call, token, with: share)
             self.scheduleTurn()
         }
+    }
+
+    private func request(
+        _ request: ReplicaRequest,
+        of call: Call,
+        _ token: UInt64,
+        with share: ResponseShare
+    ) {
+        self.pending.reserve(token, PendingCalls.Reservation(request: request, share: share))
+        self.core.request(token, request, by: call.caller)
     }
 
     func followFreeMemory() {
@@ -107,7 +141,7 @@ extension Member {
 
 extension ReplicaRequest {
     /// Whether it is a range or a read-only transaction, whose response can be dropped and built again.
-    var readsKeys: Bool {
+    fileprivate var readsKeys: Bool {
         switch self {
         case .range: true
         case .txn(let txn): txn.onlyReads

@@ -5,8 +5,9 @@ import StorePlatform
 enum MemoryMonitor {
     /// Below this there is little to return.
     private static let trimmedBytesMin = 32 << 20
-    /// The pause after a trim is at least so many times as long as the trim took.
+    /// The pause after a trim is so many times as long as the trim took, up to a limit in nanoseconds.
     private static let trimPauseFactor: Int64 = 200
+    private static let trimPauseMax: Int64 = 30_000_000_000
 
     /// Calls `report` with the free bytes once a second, for as long as the process runs.
     static func start(report: @escaping @Sendable (_ freeBytes: Int) -> Void) {
@@ -22,7 +23,8 @@ enum MemoryMonitor {
                 let before = OwnUsage.threadProcessorTime
                 Allocator.trim()
                 let took = OwnUsage.threadProcessorTime - before
-                nextTrim = MonotonicClock.now() + took * Self.trimPauseFactor
+                nextTrim =
+                    MonotonicClock.now() + min(took * Self.trimPauseFactor, Self.trimPauseMax)
             }
         }
     }

@@ -2,44 +2,33 @@ package import NIOCore
 
 /// The memory for the responses that a member has built and its clients have not taken, on all threads.
 ///
-/// A large read needs room. Its connection must also hold less than a quarter of the room that is left, so
-/// that a few frozen connections leave plenty for the others. A small read needs no room, and waits only
-/// while its own connection holds half of the budget. Reads of up to `uncountedBytesMax` are not counted.
-///
-/// Confined to the consensus thread (docs/internals/decisions/0019-response-budget.md).
+/// It hands out shares by the rules of its `ResponseLedger`, queues the calls that have to wait, and ends
+/// stalled reads for them. Confined to the consensus thread (docs/internals/decisions/0019-response-budget.md).
 package final class ResponseBudget {
-    package typealias Connection = ObjectIdentifier?
-    package typealias Resume = (ResponseShare) -> Void
-
-    /// An open call takes about as much by itself.
-    static let uncountedBytesMax = 4 << 10
-    static let smallBytesMax = 64 << 10
-    private static let sizes = (4 << 20)...(192 << 20)
-    private static let chunkSizes = (64 << 10)...(384 << 10)
+    package typealias Account = ResponseLedger.Account
 
     private struct Entry {
         weak let share: ResponseShare?
-        let connection: Connection
-        let isWatch: Bool
+        let account: Account
         var bytes = 0
+        var keptBytes = 0
     }
 
     private struct Waiter {
         let bytes: Int
         let isWanted: () -> Bool
-        let resume: Resume
+        let resume: (ResponseShare) -> Void
     }
 
-    package private(set) var bytesMax = ResponseBudget.sizes.upperBound
+    package private(set) var ledger = ResponseLedger()
     package private(set) var endedCount = 0
-    private var readBytes = 0
-    private var watchBytes = 0
     private var entries: [UInt64: Entry] = [:]
     private var lastID: UInt64 = 0
-    private var connectionBytes: [Connection: Int] = [:]
-    /// The reads that have not begun, and their connections in the order of their turns.
-    private var waiters: [Connection: CircularBuffer<Waiter>] = [:]
-    private var turns = CircularBuffer<Connection>()
+    /// The calls that have not begun, and their accounts in the order of their turns.
+    private var waiters: [Account: CircularBuffer<Waiter>] = [:]
+    private var turns = CircularBuffer<Account>()
+    /// The room at which none of them could begin; nil once one of their accounts has shrunk.
+    private var refusedAt: (room: Int, otherRoom: Int)?
     /// The reads that wait between two chunks. They go first.
     private var paused = CircularBuffer<() -> Void>()
     private let released: ReleasedShares
@@ -49,65 +38,49 @@ package final class ResponseBudget {
         self.released.onRelease.value = { [weak self] in self?.update() }
     }
 
-    package var usedBytes: Int { self.readBytes + self.watchBytes }
     package var waitingCount: Int {
         self.waiters.values.reduce(self.paused.count) { $0 + $1.count }
     }
 
-    /// Watches cannot be ended, so they never take more than half.
-    package var room: Int {
-        self.bytesMax - self.readBytes - min(self.watchBytes, self.bytesMax / 2)
-    }
-
     /// Whether responses hold up others, or exceed the budget.
-    var isContended: Bool { self.hasWaiters || self.room < 0 }
-
-    /// Chunks shrink with the room, so that thousands of long reads fit.
-    var chunkBytesMax: Int { Self.limit(self.room / 512, to: Self.chunkSizes) }
+    var isContended: Bool { self.hasWaiters || self.ledger.room < 0 }
 
     private var hasWaiters: Bool { !self.turns.isEmpty || !self.paused.isEmpty }
 
-    /// Sets the budget to a third of the memory that the process could still take.
     package func follow(freeBytes: Int) {
-        self.bytesMax = Self.limit(freeBytes / 3, to: Self.sizes)
+        self.ledger.follow(freeBytes: freeBytes)
         self.update()
-    }
-
-    private static func limit(_ value: Int, to range: ClosedRange<Int>) -> Int {
-        min(max(value, range.lowerBound), range.upperBound)
     }
 
     // Shares.
 
-    /// A share for a read's response; nil if it has to wait.
-    package func admit(_ bytes: Int, on connection: Connection) -> ResponseShare? {
+    /// A share for a response; nil if it has to wait.
+    package func admit(_ bytes: Int, to account: Account) -> ResponseShare? {
         self.update()
-        let isBehindOthers = bytes > Self.smallBytesMax && self.waiters[connection] != nil
-        guard !isBehindOthers, self.hasRoom(for: bytes, on: connection) else { return nil }
-        return self.makeShare(bytes, on: connection, isWatch: false)
+        guard self.waiters[account] == nil, self.ledger.hasRoom(in: account) else { return nil }
+        return self.makeShare(bytes, in: account)
     }
 
     /// An empty share for the events that a watch stream buffers.
-    package func shareForWatch() -> ResponseShare { self.makeShare(0, on: nil, isWatch: true) }
-
-    package func resize(_ share: ResponseShare, to bytes: Int) { self.resize(share.id, to: bytes) }
-
-    package func grow(_ share: ResponseShare, by bytes: Int) {
-        self.resize(share.id, to: self.bytes(of: share) + bytes)
+    package func shareForWatch() -> ResponseShare {
+        self.makeShare(0, in: Account(.watch, on: nil))
     }
 
     package func bytes(of share: ResponseShare) -> Int { self.entries[share.id]?.bytes ?? 0 }
 
-    private func hasRoom(for bytes: Int, on connection: Connection) -> Bool {
-        let held = self.connectionBytes[connection] ?? 0
-        return bytes > Self.smallBytesMax ? 4 * held < self.room : 2 * held < self.bytesMax
+    package func resize(_ share: ResponseShare, to bytes: Int) { self.resize(share.id, to: bytes) }
+
+    /// Adds bytes that a long read keeps until its end, and that do not count against its connection.
+    package func keep(_ bytes: Int, for share: ResponseShare) {
+        guard self.entries[share.id] != nil else { return }
+        self.entries[share.id]?.keptBytes += bytes
+        self.ledger.keptBytes += bytes
     }
 
-    private func makeShare(_ bytes: Int, on connection: Connection, isWatch: Bool) -> ResponseShare
-    {
+    private func makeShare(_ bytes: Int, in account: Account) -> ResponseShare {
         self.lastID += 1
         let share = ResponseShare(id: self.lastID, released: self.released)
-        self.entries[share.id] = Entry(share: share, connection: connection, isWatch: isWatch)
+        self.entries[share.id] = Entry(share: share, account: account)
         self.resize(share.id, to: bytes)
         return share
     }
@@ -115,29 +88,29 @@ package final class ResponseBudget {
     private func resize(_ id: UInt64, to bytes: Int) {
         guard let entry = self.entries[id], entry.bytes != bytes else { return }
         self.entries[id]?.bytes = bytes
-        let growth = bytes - entry.bytes
-        guard !entry.isWatch else { return self.watchBytes += growth }
-        self.readBytes += growth
-        let held = self.connectionBytes[entry.connection, default: 0] + growth
-        self.connectionBytes[entry.connection] = held == 0 ? nil : held
+        self.ledger.add(bytes - entry.bytes, to: entry.account)
+        if bytes < entry.bytes, self.waiters[entry.account] != nil { self.refusedAt = nil }
     }
 
     private func remove(_ id: UInt64) {
         self.resize(id, to: 0)
-        self.entries[id] = nil
+        self.ledger.keptBytes -= self.entries.removeValue(forKey: id)?.keptBytes ?? 0
     }
 
     // Waiting.
 
-    /// Calls `resume` with a share when a read that was not admitted has its turn, if it is still wanted.
+    /// Calls `resume` with a share when a call that was not admitted has its turn, if it is still wanted.
     package func wait(
         for bytes: Int,
-        on connection: Connection,
+        in account: Account,
         while isWanted: @escaping () -> Bool,
-        then resume: @escaping Resume
+        then resume: @escaping (ResponseShare) -> Void
     ) {
-        if self.waiters[connection] == nil { self.turns.append(connection) }
-        self.waiters[connection, default: []]
+        if self.waiters[account] == nil {
+            self.turns.append(account)
+            self.refusedAt = nil
+        }
+        self.waiters[account, default: []]
             .append(Waiter(bytes: bytes, isWanted: isWanted, resume: resume))
         self.update()
     }
@@ -147,58 +120,60 @@ package final class ResponseBudget {
         let (id, bytes) = (share.id, self.bytes(of: share))
         self.resize(id, to: 0)
         self.paused.append { [unowned self] in
-            self.resize(id, to: max(bytes, self.entries[id]?.bytes ?? 0))
+            self.resize(id, to: bytes)
             resume()
         }
         self.update()
     }
 
-    /// Takes back the released shares, and resumes the reads that now have room.
+    /// Takes back the released shares, and resumes the calls that now have room.
     package func update() {
         repeat {
             for id in self.released.take() { self.remove(id) }
-            while self.room > 0, let resume = self.paused.popFirst() { resume() }
+            while self.ledger.hasRoomForChunk, let resume = self.paused.popFirst() { resume() }
             self.resumeWaiters()
         } while self.hasWaiters && !self.released.awaitNext()
     }
 
-    /// Gives the connections one read each in turn, until none of them has room.
+    /// Gives the accounts one call each in turn, until none of them has room.
     private func resumeWaiters() {
+        if let (room, otherRoom) = self.refusedAt, self.ledger.room <= room,
+            self.ledger.otherRoom <= otherRoom
+        {
+            return
+        }
         var passed = 0
-        while passed < self.turns.count, self.room > 0 {
-            let connection = self.turns.removeFirst()
-            let waiter = self.takeWaiter(on: connection)
-            if self.waiters[connection] != nil { self.turns.append(connection) }
+        while passed < self.turns.count {
+            let account = self.turns.removeFirst()
+            let waiter = self.ledger.hasRoom(in: account) ? self.takeWaiter(in: account) : nil
+            if self.waiters[account] != nil { self.turns.append(account) }
             passed = waiter == nil ? passed + 1 : 0
             guard let waiter, waiter.isWanted() else { continue }
-            waiter.resume(self.makeShare(waiter.bytes, on: connection, isWatch: false))
+            waiter.resume(self.makeShare(waiter.bytes, in: account))
         }
+        self.refusedAt = (self.ledger.room, self.ledger.otherRoom)
     }
 
-    private func takeWaiter(on connection: Connection) -> Waiter? {
-        guard let first = self.waiters[connection]?.first,
-            self.hasRoom(for: first.bytes, on: connection)
-        else { return nil }
-        self.waiters[connection]?.removeFirst()
-        if self.waiters[connection]?.isEmpty == true { self.waiters[connection] = nil }
+    private func takeWaiter(in account: Account) -> Waiter? {
+        let first = self.waiters[account]?.popFirst()
+        if self.waiters[account]?.isEmpty == true { self.waiters[account] = nil }
         return first
     }
 
     // Making room.
 
-    /// Ends stalled reads, the longest stalled first, while responses contend for less than a quarter of
-    /// the budget.
+    /// Ends stalled reads, the longest stalled first, while responses contend for a short budget.
     package func endStalledReads(at now: Int64) {
         self.dropUnwantedWaiters()
         self.update()
-        guard self.isContended, self.isShort else { return }
+        guard self.needsRoom else { return }
         var stalled: [(since: Int64, share: ResponseShare)] = []
-        for entry in self.entries.values where !entry.isWatch {
+        for entry in self.entries.values where entry.account.kind.isRead {
             guard let share = entry.share, let since = share.stalledSince(at: now) else { continue }
             stalled.append((since, share))
         }
         for (_, share) in stalled.sorted(by: { $0.since < $1.since }) {
-            guard self.isContended, self.isShort else { break }
+            guard self.needsRoom else { break }
             share.end()
             self.endedCount += 1
             self.remove(share.id)
@@ -206,7 +181,7 @@ package final class ResponseBudget {
         }
     }
 
-    private var isShort: Bool { self.room < self.bytesMax / 4 }
+    private var needsRoom: Bool { self.isContended && self.ledger.spareRoom < 0 }
 
     private func dropUnwantedWaiters() {
         self.waiters = self.waiters.compactMapValues { waiters in

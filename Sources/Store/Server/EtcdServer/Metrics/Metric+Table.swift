@@ -450,12 +450,12 @@ extension Metric {
     /// etcd has none of these.
     private static let responses: [Metric] = [
         Metric(.gauge, "tern_response_budget_bytes", "The memory budget for unsent responses.") {
-            $0.budget.bytesMax
+            $0.budget.ledger.bytesMax
         },
         Metric(.gauge, "tern_response_budget_used_bytes", "The part of that budget in use.") {
-            $0.budget.usedBytes
+            $0.budget.ledger.usedBytes
         },
-        Metric(.gauge, "tern_response_budget_waiting_reads", "Reads that wait for room.") {
+        Metric(.gauge, "tern_response_budget_waiting_calls", "Calls that wait for room.") {
             $0.budget.waitingCount
         },
         Metric(

@@ -74,7 +74,7 @@ final class RangeStream: StreamHandler {
         guard self.stream.isWritable, var range = self.range.take() else { return }
         let start = range
         var limit = self.member.core.slice
-        limit.bytes = min(limit.bytes, self.member.budget.chunkBytesMax)
+        limit.bytes = min(limit.bytes, self.member.budget.ledger.chunkBytesMax)
         var piece = WireWriter()
         let isLast: Bool
         let rows: DeferredRows?
@@ -103,16 +103,20 @@ final class RangeStream: StreamHandler {
     private func findRoom(for bytes: Int) -> Bool {
         if let share = self.share {
             self.member.budget.resize(share, to: bytes)
-        } else if bytes > ResponseBudget.uncountedBytesMax {
-            let connection = self.stream.context.connection
-            guard let share = self.member.budget.admit(bytes, on: connection) else { return false }
+        } else if bytes > ResponseLedger.uncountedBytesMax {
+            let share = self.member.budget.admit(bytes, to: self.account(for: bytes))
+            guard let share else { return false }
             self.hold(share)
         }
         return true
     }
 
+    private func account(for bytes: Int) -> ResponseLedger.Account {
+        ResponseLedger.Account(.init(readOf: bytes), on: self.stream.context.connection)
+    }
+
     private func postpone(_ range: StreamedRange, bytes: Int) {
-        self.member.budget.wait(for: bytes, on: self.stream.context.connection) {
+        self.member.budget.wait(for: bytes, in: self.account(for: bytes)) {
             !self.isClosed
         } then: { share in
             self.hold(share)

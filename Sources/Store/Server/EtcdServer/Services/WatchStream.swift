@@ -9,11 +9,9 @@ import ReplicaCore
 /// One stream of watches: requests go to the core, what the core tells goes out.
 ///
 /// While the client takes nothing, the core is told so and keeps no messages for the stream; its
-/// watchers read on from the store afterwards. Only if a compaction would delete their events first
-/// does the stream buffer them.
+/// watchers read on from the store afterwards. If a compaction would delete their events first, the
+/// stream buffers events, as far as there is room, until its client has caught up.
 final class WatchStream: StreamHandler {
-    private static let bufferedBytesMax = 8 << 20
-
     private let member: Member
     private let stream: any StreamOutlet
     private let number: UInt64
@@ -54,7 +52,8 @@ final class WatchStream: StreamHandler {
     func send(_ message: ByteBuffer, _ events: SharedBytes?) {
         if let events { self.stream.send(message, events) } else { self.stream.send(message) }
         if self.isBuffering, let share = self.share {
-            self.member.budget.grow(share, by: message.readableBytes + (events?.count ?? 0))
+            let (budget, bytes) = (self.member.budget, message.readableBytes + (events?.count ?? 0))
+            budget.resize(share, to: budget.bytes(of: share) + bytes)
             if self.hasRoom(in: share) { return }
         }
         if !self.isBlocked, !self.stream.isWritable { self.block(true) }
@@ -79,8 +78,7 @@ final class WatchStream: StreamHandler {
     }
 
     private func hasRoom(in share: ResponseShare) -> Bool {
-        let budget = self.member.budget
-        return budget.bytes(of: share) < Self.bufferedBytesMax && 2 * budget.room > budget.bytesMax
+        self.member.budget.ledger.hasRoom(forWatchOf: self.member.budget.bytes(of: share))
     }
 
     /// Ends the stream because the member ends.

@@ -8,7 +8,9 @@ import Testing
     private static let mebibyte = 1 << 20
 
     private final class Connection {
-        var id: ObjectIdentifier { ObjectIdentifier(self) }
+        func account(_ kind: ResponseLedger.Kind = .largeRead) -> ResponseLedger.Account {
+            ResponseLedger.Account(kind, on: ObjectIdentifier(self))
+        }
     }
 
     /// Runs `body` on the loop of a budget of 40 MiB.
@@ -25,7 +27,7 @@ import Testing
 
     private static func admit(_ budget: ResponseBudget, on connection: Connection) -> ResponseShare?
     {
-        budget.admit(Self.mebibyte, on: connection.id)
+        budget.admit(Self.mebibyte, to: connection.account())
     }
 
     /// Takes all room, with one response on each of 40 connections.
@@ -44,7 +46,7 @@ import Testing
             let shares = (0..<40).compactMap { _ in Self.admit(budget, on: frozen) }
             #expect(shares.count == 8)
             #expect(Self.admit(budget, on: other) != nil)
-            #expect(budget.admit(64 << 10, on: frozen.id) != nil)
+            #expect(budget.admit(64 << 10, to: frozen.account(.smallRead)) != nil)
             withExtendedLifetime(shares) {}
         }
     }
@@ -53,8 +55,10 @@ import Testing
         try await Self.withBudget { budget in
             let (held, connection) = (Self.fill(budget), Connection())
             #expect(Self.admit(budget, on: connection) == nil)
-            let small = (0..<1_000).compactMap { _ in budget.admit(64 << 10, on: connection.id) }
-            #expect(small.count == 320)
+            let small = (0..<1_000).compactMap { _ in
+                budget.admit(64 << 10, to: connection.account(.smallRead))
+            }
+            #expect(small.count == 4)
             withExtendedLifetime(held) {}
         }
     }
@@ -67,7 +71,7 @@ import Testing
             connections += [Connection(), Connection()]
             var resumed: [String] = []
             for (name, place) in [("a1", 40), ("a2", 40), ("gone", 41), ("b1", 41)] {
-                budget.wait(for: Self.mebibyte, on: connections[place].id) {
+                budget.wait(for: Self.mebibyte, in: connections[place].account()) {
                     name != "gone"
                 } then: { share in
                     resumed.append(name)
@@ -80,7 +84,7 @@ import Testing
             #expect(resumed == ["a1", "b1"])
             shares.removeAll()
             budget.update()
-            #expect(resumed == ["a1", "b1", "a2"] && budget.usedBytes == Self.mebibyte)
+            #expect(resumed == ["a1", "b1", "a2"] && budget.ledger.usedBytes == Self.mebibyte)
         }
     }
 
@@ -90,7 +94,7 @@ import Testing
             connections.append(Connection())
             budget.resize(shares[0], to: 2 * Self.mebibyte)
             var resumed: [String] = []
-            budget.wait(for: Self.mebibyte, on: connections[40].id) {
+            budget.wait(for: Self.mebibyte, in: connections[40].account()) {
                 true
             } then: { _ in
                 resumed.append("new")
@@ -110,7 +114,7 @@ import Testing
             budget.endStalledReads(at: Self.afterStall)
             #expect(budget.endedCount == 0)
             connections.append(Connection())
-            budget.wait(for: Self.mebibyte, on: connections[40].id) {
+            budget.wait(for: Self.mebibyte, in: connections[40].account()) {
                 true
             } then: {
                 shares.append($0)
@@ -122,10 +126,36 @@ import Testing
         }
     }
 
+    @Test func `what long reads keep holds up neither their connection nor their next chunks`()
+        async throws
+    {
+        try await Self.withBudget { budget in
+            let connection = Connection()
+            let share = try #require(Self.admit(budget, on: connection))
+            budget.keep(25 * Self.mebibyte, for: share)
+            #expect(Self.admit(budget, on: connection) != nil)
+            budget.keep(25 * Self.mebibyte, for: share)
+            #expect(Self.admit(budget, on: Connection()) == nil)
+            var isResumed = false
+            budget.awaitNextChunk(share) { isResumed = true }
+            #expect(isResumed)
+        }
+    }
+
+    @Test func `a write waits only for the unread responses of its own connection`() async throws {
+        try await Self.withBudget { budget in
+            let (held, frozen, other) = (Self.fill(budget), Connection(), Connection())
+            let large = try #require(budget.admit(100 * Self.mebibyte, to: frozen.account(.write)))
+            #expect(budget.admit(Self.mebibyte, to: frozen.account(.write)) == nil)
+            #expect(budget.admit(Self.mebibyte, to: other.account(.write)) != nil)
+            withExtendedLifetime((held, large)) {}
+        }
+    }
+
     @Test func `watches are never ended, and leave half of the budget to reads`() async throws {
         try await Self.withBudget { budget in
             let watch = budget.shareForWatch()
-            budget.grow(watch, by: 100 * Self.mebibyte)
+            budget.resize(watch, to: 100 * Self.mebibyte)
             watch.noteOutput(sentBytes: 0, hasUnsent: true)
             let held = Self.fill(budget)
             #expect(held.0.count == 20)

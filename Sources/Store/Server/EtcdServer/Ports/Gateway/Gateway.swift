@@ -7,7 +7,7 @@ import NIOHTTP1
 
 /// Makes calls of JSON that is posted below `/v3/`, as etcd's gRPC gateway does.
 final class Gateway {
-    private typealias Origin = (peer: String, connection: ResponseBudget.Connection)
+    private typealias Origin = (peer: String, connection: ObjectIdentifier?)
 
     let member: any MemberAccess
     let dialect: JSONDialect
@@ -27,7 +27,7 @@ final class Gateway {
     /// Takes a request on; nil when its path is none of the gateway's.
     func serve(
         _ request: HTTPRequest,
-        on connection: ResponseBudget.Connection,
+        on connection: ObjectIdentifier?,
         _ reply: HTTPReply
     ) -> (any HTTPReader)? {
         guard let root = ["/v3/", "/v3beta/"].first(where: request.path.hasPrefix) else {

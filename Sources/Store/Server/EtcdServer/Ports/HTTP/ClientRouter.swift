@@ -12,7 +12,7 @@ struct ClientRouter {
     var isSecure = false
     /// Of the certificate that they come with, if one was verified.
     var commonName: String?
-    var connection: ResponseBudget.Connection = nil
+    var connection: ObjectIdentifier?
 
     init(_ member: any MemberAccess) {
         self.member = member

@@ -7,7 +7,7 @@ final class MemberLink: Sendable {
     let clientLoop: any EventLoop
     /// While it is full, the thread reads no requests.
     let toMember: LoopQueue
-    /// The `ResponseBudget` and each stream's `SendWindow` limit what enters it.
+    /// It has no limit of its own; see `ResponseBudget` and `SendWindow`.
     let toClient: LoopQueue
 
     /// For the consensus thread.
