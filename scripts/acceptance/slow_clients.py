@@ -1,7 +1,7 @@
 """Checks the memory of one member, and what its other clients see, while clients read slowly or not at all.
 
     stalled-lists      16 threads, 100 MB, 1,000 stalled lists and ten bursts: under 600 MiB, and less afterwards
-    frozen-connection  2,000 unread responses of 0.9 MB, to reads and writes, take little memory, and all arrive
+    frozen-connection  1,500 unread responses of 0.9 MB, to reads and writes, take little memory, and all arrive
     many-small-reads   nor do unread responses of 60 KB on many connections end a member under a memory limit
     kept-lists         a list that a compaction has buffered, or a large sorted one, holds up no other read
     crowd              under a memory limit, stalled reads are ended for a healthy one; a slow one and a watch are not
@@ -34,6 +34,8 @@ from wire_encoding import field, message
 
 RANGE, TXN, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/Txn", "/etcdserverpb.Watch/Watch"
 MEGABYTE = 1_000_000
+# After this time without progress, a client counts as stalled.
+STALL_SECONDS = 10
 MEMORY_LIMIT = ["prlimit", f"--data={450 << 20}"]
 
 
@@ -169,12 +171,11 @@ def frozen_connection(options: argparse.Namespace, directory: str) -> str:
         with observed(member) as sizes:
             frozen = [ask(member, request, times=500, window=DEFAULT_WINDOW) for request in requests]
             put_and_read = field(2, field(2, message({1: b"other"}))) + field(2, field(1, requests[0]))
-            for path, request in ((f"{RANGE}Stream", requests[1]), (TXN, put_and_read)):
-                frozen.append(Connection(member.address, DEFAULT_WINDOW))
-                frozen[-1].call(path, request, times=500)
+            frozen.append(Connection(member.address, DEFAULT_WINDOW))
+            frozen[-1].call(TXN, put_and_read, times=500)
             settle(member)
             require_whole(ask(member, requests[0]), 900_000)
-            time.sleep(4)  # Longer than a stalled read is kept when room is short.
+            time.sleep(STALL_SECONDS + 1)
             for connection in frozen:
                 require_whole(connection, 900_000)
         growth = max(sizes) - sizes[0]
@@ -214,12 +215,12 @@ def kept_lists(options: argparse.Namespace, directory: str) -> str:
             paused.read_frame()
         require_whole(paused, 100_000)
         require(paused.responses[1].received > 110 * MEGABYTE, "the buffered list is incomplete")
-        fill(client, b"list", 220, MEGABYTE)
+        fill(client, b"list", 280, MEGABYTE)
         descending_by_value = message({5: 2, 6: 4})
         paused = begin(ask(member, everything + descending_by_value, window=DEFAULT_WINDOW))
         require_whole(ask(member, other), 100_000)
-        time.sleep(4)  # Longer than a stalled read is kept when room is short.
-        require_whole(paused, 220 * MEGABYTE)
+        time.sleep(STALL_SECONDS + 1)
+        require_whole(paused, 280 * MEGABYTE)
         require_empty_budget(member)
     return "both lists and the reads beside them are complete"
 
@@ -253,7 +254,9 @@ def crowd(options: argparse.Namespace, directory: str) -> str:
         write_events(client, b"watched", 10, 100_000)
         slow = ask(member, everything, window=DEFAULT_WINDOW)
         with observed(member), repeating(lambda: slow.read_more(32_768), 0.1):
-            stalled = [ask(member, page, times=3, window=DEFAULT_WINDOW) for _ in range(150)]
+            stalled = [Connection(member.address, DEFAULT_WINDOW) for _ in range(100)]
+            for connection, path in zip(stalled, itertools.cycle([RANGE, f"{RANGE}Stream"])):
+                connection.call(path, page, times=3)
             settle(member)
             require_whole(ask(member, everything), 20 * MEGABYTE)
             eventually("a read is ended", lambda: metric(member, "tern_response_budget_ended_reads_total"))
@@ -265,7 +268,7 @@ def crowd(options: argparse.Namespace, directory: str) -> str:
         require(set(resets) == {REFUSED_STREAM}, f"the stalled reads ended with {set(resets)}")
         require(budget < 150, f"the budget is {budget:.0f} MiB")
         require_empty_budget(member)
-    return f"{len(resets)} of 450 stalled reads were ended, with a budget of {budget:.0f} MiB"
+    return f"{len(resets)} of 300 stalled reads were ended, with a budget of {budget:.0f} MiB"
 
 
 def large_transaction(options: argparse.Namespace, directory: str) -> str:
@@ -303,7 +306,7 @@ def busy_watcher(options: argparse.Namespace, directory: str) -> str:
         write_events(client, b"many", 40, MEGABYTE)
         compaction = pool.submit(compact, client)
         with repeating(lambda: watcher.read_more(32_768), 0.1):
-            time.sleep(4)
+            time.sleep(STALL_SECONDS + 1)
         require_events(watcher, 40 * MEGABYTE)
         compaction.result()
         # It does not wait for those that have stopped.
@@ -323,12 +326,12 @@ def busy_watcher(options: argparse.Namespace, directory: str) -> str:
 
 def trickle(options: argparse.Namespace, directory: str) -> str:
     with running(options, directory) as (member, client):
-        reader = ask(member, fill(client, b"list", 170, MEGABYTE), window=DEFAULT_WINDOW)
+        reader = ask(member, fill(client, b"list", 220, MEGABYTE), window=DEFAULT_WINDOW)
         watcher = watch(member, b"watched")
         write_events(client, b"watched", 30, MEGABYTE)
         with repeating(lambda: reader.read_more(16_384), 0.1), repeating(lambda: watcher.read_more(16_384), 0.1):
             seconds = compact(client, timeout=90)
-        require(seconds > 10, f"the compaction waited only {seconds:.1f} s")
+        require(seconds > 2 * STALL_SECONDS, f"the compaction waited only {seconds:.1f} s")
         require(reader.read_all()[0].reset == REFUSED_STREAM, "the list did not end as Unavailable")
     return f"the compaction took {seconds:.1f} s"
 

@@ -58,6 +58,8 @@ public struct GRPCCallContext: Sendable {
     package let hasClientAPIVersion: Bool
     /// Tells open connections apart, which the address of a Unix socket's client does not.
     package let connection: ObjectIdentifier?
+    /// Whether the call came through a JSON gateway.
+    package let isJSON: Bool
 
     package init(
         path: String,
@@ -66,8 +68,10 @@ public struct GRPCCallContext: Sendable {
         peer: String,
         commonName: String? = nil,
         hasClientAPIVersion: Bool = false,
-        connection: ObjectIdentifier? = nil
+        connection: ObjectIdentifier? = nil,
+        isJSON: Bool = false
     ) {
+        self.isJSON = isJSON
         self.connection = connection
         self.hasClientAPIVersion = hasClientAPIVersion
         self.commonName = commonName

@@ -37,6 +37,8 @@ static const char *cause(int signal) {
 static void report(int signal) {
     // A failed allocation traps too, and leaves its error number in the thread.
     int lacks_memory = errno == ENOMEM && signal != SIGBUS;
+    // First, because other threads may trap too, and end the process.
+    if (lacks_memory) say(memory_advice);
     say("fatal: the program ended itself: ");
     say(lacks_memory ? "an allocation had failed" : cause(signal));
     say("; it went on from these places in its code:\n");

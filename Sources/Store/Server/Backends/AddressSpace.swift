@@ -1,9 +1,9 @@
 import Glibc
 
 /// The process's limit of virtual memory (`ulimit -v`, systemd's `LimitAS`), against which maps count in full.
-package enum AddressSpace {
+enum AddressSpace {
     /// In bytes; nil without a limit.
-    package static let limit: Int? = {
+    static let limit: Int? = {
         var limit = rlimit()
         getrlimit(__rlimit_resource_t(RLIMIT_AS.rawValue), &limit)
         return Int(exactly: limit.rlim_cur)

@@ -17,13 +17,15 @@ package enum Allocator {
     }
 
     /// Keeps the threads from holding much memory that they do not use.
-    package static func configure(hasAddressSpaceLimit: Bool) {
+    package static func configure() {
         // By default a thread keeps up to 64 MiB at the end of its heap, which `trim` does not reach.
         Self.set(.trimThreshold, to: 4 << 20)
         // Setting one threshold stops the other from adapting, and 128 KiB would map every large buffer.
         Self.set(.mapThreshold, to: 16 << 20)
-        // Each arena reserves 64 MiB of addresses.
-        if hasAddressSpaceLimit { Self.set(.arenaMax, to: 2) }
+        // Each arena reserves 64 MiB of addresses, and its peak goes on counting as data.
+        if OwnMemory.limit(RLIMIT_AS) != nil || OwnMemory.limit(RLIMIT_DATA) != nil {
+            Self.set(.arenaMax, to: 2)
+        }
     }
 
     /// Returns the free pages within all heaps to the system.

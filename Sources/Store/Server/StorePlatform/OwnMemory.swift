@@ -36,7 +36,8 @@ package struct OwnMemory {
         return free.min() ?? .max
     }
 
-    private static func limit(_ resource: __rlimit_resource) -> Int? {
+    /// Nil without a limit.
+    static func limit(_ resource: __rlimit_resource) -> Int? {
         var limit = rlimit()
         getrlimit(__rlimit_resource_t(resource.rawValue), &limit)
         return Int(exactly: limit.rlim_cur)

@@ -216,7 +216,7 @@ import Testing
         let connection = try await Self.connect(member)
         try await Self.fill(connection, megabytes: 40)
         // The second round shows that the first has given its room back.
-        for (count, revision) in [(5, Int64(42)), (2, 43)] {
+        for (count, revision) in [(6, Int64(42)), (2, 43)] {
             var stalled: [GRPCClientStream] = []
             for _ in 0..<count { stalled.append(try await Self.stall(connection, member)) }
             try await Self.call(connection, RPC.put, PutRequest(key: [100]))
@@ -225,7 +225,7 @@ import Testing
             var codes: [GRPCStatusCode?] = []
             for stream in stalled { codes.append(await Self.status(of: stream)) }
             #expect(codes.allSatisfy { $0 == .ok || $0 == .unavailable }, "\(codes)")
-            #expect(codes.contains(.unavailable) == (count == 5), "\(codes)")
+            #expect(codes.contains(.unavailable) == (count == 6), "\(codes)")
         }
         await connection.close()
     }

@@ -38,7 +38,7 @@ extension Member {
         else { return }
         let length = buffered.count + remainder
         var answer = LongAnswer(outlet: outlet, missingBytes: length)
-        switch self.findRoom(for: token, bytes: buffered.count) {
+        switch self.findRoom(for: token, bytes: buffered.count, as: .list) {
         case .uncounted: break
         case .admitted(let share):
             answer.share = share

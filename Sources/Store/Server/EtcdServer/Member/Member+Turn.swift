@@ -84,7 +84,9 @@ extension Member {
             let begun = self.takeLongAnswer(reply.token)
             let unsent = (begun?.buffered.count ?? 0) + message.count
             if unsent > ResponseLedger.uncountedBytesMax, case .message = reply.result {
-                if case .postponed = self.findRoom(for: reply.token, bytes: unsent) { continue }
+                let kind = ResponseLedger.Kind(wholeReadOf: unsent)
+                let admission = self.findRoom(for: reply.token, bytes: unsent, as: kind)
+                if case .postponed = admission { continue }
             }
             switch self.pending.take(reply.token) {
             case .call(let call)?: self.answer(call, reply.result, message, after: begun)

@@ -12,6 +12,9 @@ struct SlowClientCheck {
     var delayedSince: Int64?
     /// The rows that compactions had examined at the last check.
     var examinedRows = 0
+    /// How many ended reads the log has told of, and when it may tell of more.
+    var loggedCount = 0
+    var nextLogAt = NIODeadline.distantPast
 }
 
 /// Keeps responses within the `ResponseBudget`, and slow clients from holding up the member.
@@ -40,7 +43,7 @@ extension Member {
         guard bytes > ResponseLedger.smallBytesMax else {
             return self.core.request(token, request, by: call.caller)
         }
-        let account = ResponseLedger.Account(.write, on: call.connection)
+        let account = ResponseLedger.Account(.write, of: call.client)
         guard let share = self.budget.admit(bytes, to: account) else {
             return self.wait(for: bytes, in: account, request, of: call, token)
         }
@@ -48,11 +51,11 @@ extension Member {
     }
 
     /// Finds room for a response that has been built, and gives its port the share.
-    func findRoom(for token: UInt64, bytes: Int) -> Admission {
+    func findRoom(for token: UInt64, bytes: Int, as kind: ResponseLedger.Kind) -> Admission {
         guard let reservation = self.pending.takeReservation(token),
             case .call(let call)? = self.pending.waiter(token)
         else { return .uncounted }
-        let account = ResponseLedger.Account(.init(readOf: bytes), on: call.connection)
+        let account = ResponseLedger.Account(kind, of: call.client)
         guard let share = reservation.share ?? self.budget.admit(bytes, to: account) else {
             if self.takeLongAnswer(token) != nil { self.core.cancel(token) }
             self.wait(for: bytes, in: account, reservation.request.afterReadIndex, of: call, token)
@@ -109,9 +112,22 @@ extension Member {
         self.loop.assumeIsolated().scheduleTask(in: Self.checkInterval) {
             self.slowClients.isScheduled = false
             self.budget.endStalledReads(at: MonotonicClock.now())
+            self.logEndedReads()
             self.limitDelayByClients()
             self.scheduleSlowClientCheck()
         }
+    }
+
+    private func logEndedReads() {
+        let count = self.budget.endedCount - self.slowClients.loggedCount
+        guard count > 0, .now() >= self.slowClients.nextLogAt else { return }
+        self.slowClients.loggedCount = self.budget.endedCount
+        self.slowClients.nextLogAt = .now() + .seconds(10)
+        self.logger.warn(
+            "ended stalled reads, because the memory for responses is short",
+            .number("reads since the last line", count),
+            .number("budget-bytes", self.budget.ledger.bytesMax)
+        )
     }
 
     /// Gets the reads and watches out of the way of a compaction or a received snapshot.

@@ -62,8 +62,8 @@ package final class ResponseBudget {
     }
 
     /// An empty share for the events that a watch stream buffers.
-    package func shareForWatch() -> ResponseShare {
-        self.makeShare(0, in: Account(.watch, on: nil))
+    package func shareForWatch(of client: ResponseLedger.Client) -> ResponseShare {
+        self.makeShare(0, in: Account(.watch, of: client))
     }
 
     package func bytes(of share: ResponseShare) -> Int { self.entries[share.id]?.bytes ?? 0 }
@@ -107,7 +107,8 @@ package final class ResponseBudget {
         then resume: @escaping (ResponseShare) -> Void
     ) {
         if self.waiters[account] == nil {
-            self.turns.append(account)
+            // After a flood, those that have waited longest are the likeliest to be frozen.
+            self.turns.prepend(account)
             self.refusedAt = nil
         }
         self.waiters[account, default: []]
@@ -181,7 +182,7 @@ package final class ResponseBudget {
         }
     }
 
-    private var needsRoom: Bool { self.isContended && self.ledger.spareRoom < 0 }
+    private var needsRoom: Bool { self.isContended && self.ledger.spareRoom <= 0 }
 
     private func dropUnwantedWaiters() {
         self.waiters = self.waiters.compactMapValues { waiters in

@@ -1,27 +1,48 @@
+import GRPCTransport
+
 /// The bytes that responses hold, and the rules for admitting more.
 ///
 /// Each kind of response has an account for each connection. An account may grow while it holds less than a
-/// quarter of the room that is left, so that frozen connections leave room for the others.
+/// quarter of the room that is left, so that frozen connections leave room for the others. Lists last long,
+/// so they leave the last quarter of the budget to the reads that are sent whole.
 package struct ResponseLedger {
     package enum Kind: Sendable {
-        case smallRead, largeRead, write, watch
+        case smallRead, largeRead
+        /// A read that is sent in chunks: as one message, or by `RangeStream`.
+        case list, streamedList
+        case write, watch
 
-        /// The kind of a read's response.
-        package init(readOf bytes: Int) {
+        /// The kind of a read's response that is sent whole.
+        init(wholeReadOf bytes: Int) {
             self = bytes > ResponseLedger.smallBytesMax ? .largeRead : .smallRead
         }
 
         /// Only a read's response can be discarded.
-        var isRead: Bool { self == .smallRead || self == .largeRead }
+        var isRead: Bool { self != .write && self != .watch }
+    }
+
+    package struct Client: Hashable, Sendable {
+        let connection: ObjectIdentifier?
+        /// A response that is turned into JSON takes about twice its size.
+        let isJSON: Bool
+
+        package init(connection: ObjectIdentifier?, isJSON: Bool = false) {
+            self.connection = connection
+            self.isJSON = isJSON
+        }
+
+        init(of context: CallContext) {
+            self.init(connection: context.connection, isJSON: context.isJSON)
+        }
     }
 
     package struct Account: Hashable, Sendable {
         let kind: Kind
-        let connection: ObjectIdentifier?
+        let client: Client
 
-        package init(_ kind: Kind, on connection: ObjectIdentifier?) {
+        package init(_ kind: Kind, of client: Client) {
             self.kind = kind
-            self.connection = connection
+            self.client = client
         }
     }
 
@@ -31,7 +52,7 @@ package struct ResponseLedger {
     /// What a connection's small reads may hold when there is no room.
     private static let smallReadsBytesMin = 256 << 10
     private static let watchBytesMax = 8 << 20
-    private static let sizes = (4 << 20)...(192 << 20)
+    private static let sizes = (4 << 20)...(256 << 20)
     private static let chunkSizes = (64 << 10)...(384 << 10)
 
     package private(set) var bytesMax = Self.sizes.upperBound
@@ -52,14 +73,14 @@ package struct ResponseLedger {
     /// What is left of that half.
     var otherRoom: Int { self.bytesMax / 2 - self.otherBytes }
 
-    /// The room beyond the last quarter of the budget; the budget is short while it is negative.
+    /// What is left for lists. The budget is short while there is none.
     var spareRoom: Int { self.room - self.bytesMax / 4 }
 
     /// Kept bytes do not count here, because they are freed only if their reads go on.
-    var hasRoomForChunk: Bool { self.room + self.keptBytes > 0 }
+    var hasRoomForChunk: Bool { self.spareRoom + self.keptBytes > 0 }
 
     /// Chunks shrink with the room, so that thousands of long reads fit.
-    var chunkBytesMax: Int { Self.limit(self.room / 512, to: Self.chunkSizes) }
+    var chunkBytesMax: Int { Self.limit(self.spareRoom / 512, to: Self.chunkSizes) }
 
     /// Whether a watch stream that has buffered so many bytes may buffer more.
     func hasRoom(forWatchOf bytes: Int) -> Bool {
@@ -71,11 +92,15 @@ package struct ResponseLedger {
         switch account.kind {
         case .largeRead: return 4 * held < self.room
         case .smallRead: return 4 * held < self.room || held < Self.smallReadsBytesMin
+        case .list: return 4 * held < self.spareRoom
+        // A client may leave some streams unread and go on with others, which must not wait for those.
+        case .streamedList: return self.spareRoom > 0
         case .write, .watch: return 4 * held < self.otherRoom || held == 0
         }
     }
 
-    mutating func add(_ bytes: Int, to account: Account) {
+    mutating func add(_ encodedBytes: Int, to account: Account) {
+        let bytes = account.client.isJSON ? 2 * encodedBytes : encodedBytes
         if account.kind.isRead { self.readBytes += bytes } else { self.otherBytes += bytes }
         let held = self.accounts[account, default: 0] + bytes
         self.accounts[account] = held == 0 ? nil : held

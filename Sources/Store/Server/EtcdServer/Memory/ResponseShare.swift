@@ -8,7 +8,9 @@ import Synchronization
 /// The member sets its size. The port holds it until the response has left, and reports the client's progress.
 package final class ResponseShare: OutputObserver {
     /// A client is stalled if it has taken less than `progressBytes` in this many nanoseconds.
-    package static let stallTime: Int64 = 3_000_000_000
+    ///
+    /// TCP's buffers show a slow client's progress only in steps of a few hundred KiB.
+    package static let stallTime: Int64 = 10_000_000_000
     /// One frame of HTTP/2.
     private static let progressBytes = 16 << 10
 

@@ -10,7 +10,7 @@ public enum Program {
         Signals.exitAtTerminationAsProcessOne()
         Signals.unblock([Signals.terminate, Signals.interrupt])
         Limits.raiseOpenFiles()
-        Allocator.configure(hasAddressSpaceLimit: AddressSpace.limit != nil)
+        Allocator.configure()
         let arguments = Array(CommandLine.arguments.dropFirst())
         do throws(ProgramError) {
             switch try CommandLineFlags.parse(arguments) {

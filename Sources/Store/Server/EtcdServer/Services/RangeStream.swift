@@ -90,8 +90,10 @@ final class RangeStream: StreamHandler {
             return self.stream.fail(self.member.status(error))
         }
         let response = ResponseBytes(ByteBuffer(bytes: piece.bytes), lacking: rows)
-        guard self.findRoom(for: response.count) else {
-            return self.postpone(start, bytes: response.count)
+        let isSmall = isLast && response.count <= ResponseLedger.smallBytesMax
+        let kind: ResponseLedger.Kind = isSmall ? .smallRead : .streamedList
+        guard self.findRoom(for: response.count, as: kind) else {
+            return self.postpone(start, bytes: response.count, as: kind)
         }
         if response.count > 0 { self.send(response) }
         guard !isLast else { return self.stream.succeed() }
@@ -100,23 +102,23 @@ final class RangeStream: StreamHandler {
         self.becameWritable()
     }
 
-    private func findRoom(for bytes: Int) -> Bool {
+    private func findRoom(for bytes: Int, as kind: ResponseLedger.Kind) -> Bool {
         if let share = self.share {
             self.member.budget.resize(share, to: bytes)
         } else if bytes > ResponseLedger.uncountedBytesMax {
-            let share = self.member.budget.admit(bytes, to: self.account(for: bytes))
+            let share = self.member.budget.admit(bytes, to: self.account(kind))
             guard let share else { return false }
             self.hold(share)
         }
         return true
     }
 
-    private func account(for bytes: Int) -> ResponseLedger.Account {
-        ResponseLedger.Account(.init(readOf: bytes), on: self.stream.context.connection)
+    private func account(_ kind: ResponseLedger.Kind) -> ResponseLedger.Account {
+        ResponseLedger.Account(kind, of: .init(of: self.stream.context))
     }
 
-    private func postpone(_ range: StreamedRange, bytes: Int) {
-        self.member.budget.wait(for: bytes, in: self.account(for: bytes)) {
+    private func postpone(_ range: StreamedRange, bytes: Int, as kind: ResponseLedger.Kind) {
+        self.member.budget.wait(for: bytes, in: self.account(kind)) {
             !self.isClosed
         } then: { share in
             self.hold(share)

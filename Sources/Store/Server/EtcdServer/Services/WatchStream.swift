@@ -71,7 +71,7 @@ final class WatchStream: StreamHandler {
     }
 
     private func makeShare() -> ResponseShare {
-        let share = self.member.budget.shareForWatch()
+        let share = self.member.budget.shareForWatch(of: .init(of: self.stream.context))
         self.share = share
         self.stream.hold(share)
         return share

@@ -9,7 +9,7 @@ import Testing
 
     private final class Connection {
         func account(_ kind: ResponseLedger.Kind = .largeRead) -> ResponseLedger.Account {
-            ResponseLedger.Account(kind, on: ObjectIdentifier(self))
+            ResponseLedger.Account(kind, of: .init(connection: ObjectIdentifier(self)))
         }
     }
 
@@ -63,7 +63,9 @@ import Testing
         }
     }
 
-    @Test func `waiting connections take turns, and a read that is not wanted takes none`()
+    @Test
+    func
+        `waiting connections take turns, the newest first, and a read that is not wanted takes none`()
         async throws
     {
         try await Self.withBudget { budget in
@@ -81,29 +83,62 @@ import Testing
             #expect(resumed.isEmpty && budget.waitingCount == 4)
             shares.removeFirst(2)
             budget.update()
-            #expect(resumed == ["a1", "b1"])
+            #expect(resumed == ["b1", "a1"])
             shares.removeAll()
             budget.update()
-            #expect(resumed == ["a1", "b1", "a2"] && budget.ledger.usedBytes == Self.mebibyte)
+            #expect(resumed == ["b1", "a1", "a2"] && budget.ledger.usedBytes == Self.mebibyte)
         }
     }
 
-    @Test func `a read that has begun goes on before one that has not`() async throws {
+    @Test func `lists leave a quarter to other reads, and one that has begun goes first`()
+        async throws
+    {
         try await Self.withBudget { budget in
-            var (shares, connections) = Self.fill(budget)
-            connections.append(Connection())
-            budget.resize(shares[0], to: 2 * Self.mebibyte)
+            let connections = (0..<40).map { _ in Connection() }
+            var lists = connections.compactMap {
+                budget.admit(Self.mebibyte, to: $0.account(.list))
+            }
+            #expect(lists.count == 30)
+            #expect(Self.admit(budget, on: connections[0]) != nil)
+            budget.resize(lists[0], to: 2 * Self.mebibyte)
             var resumed: [String] = []
-            budget.wait(for: Self.mebibyte, in: connections[40].account()) {
+            budget.wait(for: Self.mebibyte, in: connections[39].account(.list)) {
                 true
             } then: { _ in
                 resumed.append("new")
             }
-            budget.awaitNextChunk(shares[1]) { resumed.append("begun") }
+            budget.awaitNextChunk(lists[1]) { resumed.append("begun") }
             #expect(resumed.isEmpty)
-            shares.removeLast()
+            lists.removeLast()
             budget.update()
             #expect(resumed == ["begun"])
+        }
+    }
+
+    @Test func `unread streams hold up their connection only once they can be ended`() async throws
+    {
+        try await Self.withBudget { budget in
+            let connection = Connection()
+            let account = connection.account(.streamedList)
+            var streams = (0..<40).compactMap { _ in budget.admit(Self.mebibyte, to: account) }
+            for stream in streams { stream.noteOutput(sentBytes: 0, hasUnsent: true) }
+            #expect(streams.count == 30 && Self.admit(budget, on: connection) != nil)
+            budget.wait(for: Self.mebibyte, in: account) {
+                true
+            } then: {
+                streams.append($0)
+            }
+            budget.endStalledReads(at: Self.afterStall)
+            #expect(streams.count == 31)
+        }
+    }
+
+    @Test func `a response in JSON counts twice`() async throws {
+        try await Self.withBudget { budget in
+            let client = ResponseLedger.Client(connection: nil, isJSON: true)
+            let share = budget.admit(Self.mebibyte, to: .init(.largeRead, of: client))
+            #expect(share != nil && budget.ledger.usedBytes == 2 * Self.mebibyte)
+            withExtendedLifetime(share) {}
         }
     }
 
@@ -154,7 +189,7 @@ import Testing
 
     @Test func `watches are never ended, and leave half of the budget to reads`() async throws {
         try await Self.withBudget { budget in
-            let watch = budget.shareForWatch()
+            let watch = budget.shareForWatch(of: .init(connection: nil))
             budget.resize(watch, to: 100 * Self.mebibyte)
             watch.noteOutput(sentBytes: 0, hasUnsent: true)
             let held = Self.fill(budget)

@@ -95,7 +95,8 @@ final class Gateway {
             metadata: metadata,
             deadline: deadline,
             peer: origin.peer,
-            connection: origin.connection
+            connection: origin.connection,
+            isJSON: true
         )
     }
 
