@@ -10,8 +10,8 @@ import Testing
     private static let put = ReplicaRequest.put(PutRequest(key: [1], value: [1]))
 
     /// A cluster that member 1 leads.
-    private func cluster(_ size: Int) throws -> Simulation {
-        let simulation = try Simulation(size, seed: 1, .init(delayMax: 1, electionSeconds: 2))
+    private func cluster(_ size: Int, seed: UInt64 = 1) throws -> Simulation {
+        let simulation = try Simulation(size, seed: seed, .init(delayMax: 1, electionSeconds: 2))
         _ = try simulation.call(simulation.waitForQuiet(), .moveLeader(.init(targetID: 1)))
         simulation.delay = { _ in Self.electionTurns / 3 - 1 }
         try simulation.run(turns: Self.electionTurns)
@@ -59,6 +59,15 @@ import Testing
         try simulation.run(turns: Self.electionTurns / 3)
         #expect(asked.count == 1)
         #expect(simulation.leader?.id == asked.first)
+        #expect(simulation.leader?.core?.term == term + 1)
+    }
+
+    @Test(arguments: [3, 5], 1...4 as ClosedRange<UInt64>)
+    func `a killed leader is replaced in one term`(size: Int, seed: UInt64) throws {
+        let simulation = try self.cluster(size, seed: seed)
+        let term = try #require(simulation[1].core?.term)
+        simulation.crash(1)
+        #expect(try simulation.run { simulation.leader != nil })
         #expect(simulation.leader?.core?.term == term + 1)
     }
 }

@@ -247,16 +247,23 @@ extension RawCore {
         self.electionElapsed = max(self.electionElapsed, self.electionTimeout - wait)
     }
 
+    /// How long the vote request of a candidate may take to follow the grant of its pre-vote.
+    ///
+    /// That is a round trip at the greatest supported distance, two thirds of the election timeout,
+    /// and a heartbeat interval for the candidate's fsync.
+    private var voteRequestTicks: Int {
+        (2 * self.options.electionTicks + 2) / 3 + self.options.heartbeatTicks
+    }
+
     /// Abandons this member's pre-vote in favour of a concurrent one from a lower ID.
     ///
     /// Members that lose their leader at the same moment grant each other's pre-votes. If each then
     /// voted for itself, the split vote would cost another election timeout. Abandoning a pre-vote
-    /// is always safe. This member campaigns again shortly, in case the other candidate fails.
+    /// is always safe. This member campaigns again if the other candidate requests no vote in time.
     mutating func yield(to candidate: UInt64) {
         self.electionEvents.append(.yielded(self.round, to: candidate))
         self.becomeFollower(term: self.term, leader: 0)
-        let wait = 2 * self.options.heartbeatTicks + 1
-        self.electionElapsed = max(0, self.electionTimeout - wait)
+        self.electionElapsed = max(0, self.electionTimeout - self.voteRequestTicks)
     }
 
     /// Waits longer than any randomized election timeout, so that the candidate just rejected
@@ -268,7 +275,7 @@ extension RawCore {
 
     /// Delays this member's campaign, so that the candidate it just granted a pre-vote can finish.
     mutating func postponeCampaign() {
-        let ticks = self.options.heartbeatTicks + 1
-        self.electionElapsed = min(self.electionElapsed, self.electionTimeout - ticks)
+        let elapsedMax = max(0, self.electionTimeout - self.voteRequestTicks)
+        self.electionElapsed = min(self.electionElapsed, elapsedMax)
     }
 }

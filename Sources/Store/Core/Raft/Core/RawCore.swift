@@ -139,8 +139,8 @@ struct RawCore<Store: LogStore> {
         if self.electionElapsed >= self.options.electionTicks {
             self.electionElapsed = 0
             if self.options.checkQuorum { self.stepDownUnlessHeard() }
-            // Abort a leadership transfer after one election timeout: the target may be down
-            // (thesis §3.10).
+            // Abort a leadership transfer: the target may be down (thesis §3.10). Catching up and
+            // the election each get an election timeout, so writes can be blocked for nearly two.
             self.transferTarget = 0
         }
         if self.role == .leader, self.heartbeatElapsed >= self.options.heartbeatTicks {

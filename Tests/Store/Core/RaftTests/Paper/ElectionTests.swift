@@ -316,7 +316,21 @@ struct QuietElectionTests {
         node.campaign()
         node.work()
         node.hear(Message(type: .preVote, to: 2, from: 1, term: 1))
-        node.tick(3)
+        node.tick(7)
+        #expect(node.role == .follower, "a distant vote request may be on its way")
+        node.tick()
+        #expect(node.role == .preCandidate)
+    }
+
+    @Test
+    func `a member that lost its leader and granted a poll waits a distant round trip`() {
+        let node = member(2)
+        node.hear(append([], after: 0, term: 0, from: 3, in: 1, to: 2))
+        node.reportUnreachable(3)
+        node.hear(Message(type: .preVote, to: 2, from: 1, term: 2))
+        node.tick(7)
+        #expect(node.role == .follower)
+        node.tick()
         #expect(node.role == .preCandidate)
     }
 
