@@ -109,8 +109,15 @@ extension ReplicaCore {
         self.answerEmpty(transfer.token)
     }
 
+    /// Fails a transfer that is overdue.
+    ///
+    /// A handover takes up to four round trips: to find a successor, to let it catch up, to ask it and
+    /// hear of its win, and for its election. Among distant members that exceeds the deadline, so it
+    /// gets two measured round trips more.
     func giveUpTransfer() {
-        guard let transfer = self.leadership.transfer, transfer.deadline <= self.now else { return }
+        guard let transfer = self.leadership.transfer else { return }
+        let roundTrip = transfer.isToAnybody ? transfer.roundTripTicks ?? 0 : 0
+        guard transfer.deadline + 2 * roundTrip <= self.now else { return }
         self.leadership.transfer = nil
         self.answer(transfer.token, .timeoutLeaderTransfer)
     }

@@ -45,17 +45,21 @@ import Testing
         #expect(writes.count { if case .message = $0 { false } else { true } } == 0)
     }
 
-    @Test(arguments: [false, true])
-    func `a leader that stops asks only one successor`(isBusy: Bool) throws {
-        let simulation = try self.cluster(5)
+    @Test(arguments: [false, true], 1...4 as ClosedRange<UInt64>)
+    func `a leader that stops asks only one successor`(isBusy: Bool, seed: UInt64) throws {
+        let simulation = try self.cluster(5, seed: seed)
         let term = try #require(simulation[1].core?.term)
         var asked: Set<UInt64> = []
         simulation.onSend = { _, message in
             if message.type == .timeoutNow { asked.insert(message.to) }
         }
-        if isBusy { simulation.ask(1, Self.put) { _ in } }
-        try simulation.step()
-        _ = try simulation.call(1, .handOver)
+        var outcome: Outcome?
+        for number: UInt64 in 0..<150 where outcome == nil {
+            if isBusy { simulation.ask(1, Self.put) { _ in } }
+            try simulation.run(turns: 4)
+            if number == 20 + seed { simulation.ask(1, .handOver) { outcome = $0 } }
+        }
+        #expect(outcome == .message([]))
         try simulation.run(turns: Self.electionTurns / 3)
         #expect(asked.count == 1)
         #expect(simulation.leader?.id == asked.first)
