@@ -8,7 +8,7 @@ import TLS
 ///
 /// Renewals that arrive while a batch is in flight form the next one. If the response is late, the next batch
 /// takes a new connection. A reused connection may have died silently, so a batch that takes much
-/// longer than the last one on it fails early, and is retried before its leases expire.
+/// longer than the fastest one on it fails early, and is retried before its leases expire.
 final class RenewalForwarder {
     enum Outcome {
         /// The TTL, or `RenewalBatch.notFound`.
@@ -28,7 +28,7 @@ final class RenewalForwarder {
 
     /// How long the next batch waits for the response to the last.
     private static let waitMax: TimeAmount = .milliseconds(100)
-    /// How long a batch on a reused connection may take beyond twice the time of the last.
+    /// How long a batch on a reused connection may take beyond twice the time of its fastest.
     private static let reusedSlack: TimeAmount = .milliseconds(500)
 
     let leader: UInt64
@@ -40,7 +40,7 @@ final class RenewalForwarder {
     /// Sends the waiting renewals when it fires; nil while no batch is queued or in flight.
     private var timer: Scheduled<Void>?
     private var lastBatch = 0
-    private var idle: (connection: Connection, took: TimeAmount)?
+    private var idle: (connection: Connection, fastest: TimeAmount)?
     private var isSupported = true
 
     init(
@@ -112,19 +112,20 @@ final class RenewalForwarder {
         _ deadline: NIODeadline,
         _ completion: @escaping (HTTPResponse?) -> Void
     ) {
-        if let (idle, took) = self.idle.take(), idle.exchange.isIdle {
-            let timeout = min(took * 2 + Self.reusedSlack, deadline - .now())
-            return self.post(body, on: idle, timeout: timeout, completion)
+        if let (idle, fastest) = self.idle.take(), idle.exchange.isIdle {
+            let timeout = min(fastest * 2 + Self.reusedSlack, deadline - .now())
+            return self.post(body, on: idle, fastest: fastest, timeout: timeout, completion)
         }
         self.connect(self.urls[...], deadline) { connection in
             guard let connection else { return completion(nil) }
-            self.post(body, on: connection, timeout: deadline - .now(), completion)
+            self.post(body, on: connection, fastest: nil, timeout: deadline - .now(), completion)
         }
     }
 
     private func post(
         _ body: ByteBuffer,
         on connection: Connection,
+        fastest: TimeAmount?,
         timeout: TimeAmount,
         _ completion: @escaping (HTTPResponse?) -> Void
     ) {
@@ -134,7 +135,8 @@ final class RenewalForwarder {
         connection.exchange.perform(head, body: body, timeout: timeout) { result in
             guard case .success(let response) = result else { return completion(nil) }
             self.idle?.connection.exchange.fail("finished")
-            self.idle = (connection, .now() - began)
+            let took = NIODeadline.now() - began
+            self.idle = (connection, min(took, fastest ?? took))
             completion(response)
         }
     }
