@@ -138,12 +138,14 @@ package struct ServerConfiguration: Sendable {
     /// Milliseconds that another member has to answer: a second and an election, as in etcd.
     var peerTimeoutMilliseconds: Int { 1_000 + self.electionMilliseconds }
 
-    /// How long a request to a peer's port is waited for: as long as a client's, or four round trips.
+    /// Milliseconds that the most distant peer needs to answer on a new connection.
     ///
     /// TCP, TLS, the request and the leader's quorum each take up to two thirds of the election timeout.
+    var distantAnswerMilliseconds: Int { 1_000 + 3 * self.electionMilliseconds }
+
+    /// How long a request to a peer's port is waited for: at least as long as a client's.
     var peerRequestTimeout: TimeAmount {
-        let roundTrips = 1_000 + 3 * self.electionMilliseconds
-        return .milliseconds(Int64(max(self.requestTimeoutMilliseconds, roundTrips)))
+        .milliseconds(Int64(max(self.requestTimeoutMilliseconds, self.distantAnswerMilliseconds)))
     }
 
     package var electionTicks: Int { self.electionMilliseconds / self.heartbeatMilliseconds }

@@ -123,8 +123,13 @@ extension Member: PeerTransportDelegate {
     }
 
     /// Asks a peer at each of its URLs until one answers.
-    func get(_ path: String, from id: UInt64, body: [UInt8] = []) -> EventLoopFuture<HTTPResponse> {
-        let timeout = self.configuration.peerRequestTimeout
+    func get(
+        _ path: String,
+        from id: UInt64,
+        body: [UInt8] = [],
+        timeout: TimeAmount? = nil
+    ) -> EventLoopFuture<HTTPResponse> {
+        let timeout = timeout ?? self.configuration.peerRequestTimeout
         return HTTPClient.first(of: self.urls(of: id), on: self.loop) {
             [tls = self.configuration.peerTLS, loop = self.loop] url in
             HTTPClient.get(url, path: path, body: body, tls: tls, timeout: timeout, on: loop)

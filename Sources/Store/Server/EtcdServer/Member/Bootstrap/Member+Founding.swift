@@ -58,7 +58,8 @@ extension Member {
 
     private func askMembers(of id: UInt64) {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
-        self.get("/members", from: id).whenComplete { result in
+        let timeout = TimeAmount.milliseconds(Int64(self.configuration.distantAnswerMilliseconds))
+        self.get("/members", from: id, timeout: timeout).whenComplete { result in
             bound.value.heard(try? result.get(), from: id)
         }
     }

@@ -24,7 +24,7 @@ struct RemoteCluster {
         let own = configuration.advertisePeerURLs.map(\.text)
         let others = configuration.initialCluster.peerURLs(besides: configuration.name)
         let urls = try others.filter { !own.contains($0) }.map { try MemberURL(peer: $0) }
-        let timeout = configuration.peerRequestTimeout
+        let timeout = Self.timeout(configuration)
         let survey = try PeerSurvey(urls, tls: configuration.peerTLS, timeout: timeout, loop)
         guard let answer = survey.answers.first else {
             throw ProgramError(
@@ -60,6 +60,11 @@ struct RemoteCluster {
         return RemoteCluster(clusterID: clusterID, ownID: own.id, members: members)
     }
 
+    /// How long a member is waited for, and so how long a frozen one delays the join.
+    private static func timeout(_ configuration: ServerConfiguration) -> TimeAmount {
+        max(.seconds(5), .milliseconds(Int64(configuration.distantAnswerMilliseconds)))
+    }
+
     /// Whether two lists of URLs lead to the same places, a name standing for its address.
     private static func isSame(_ left: [String], _ right: [String]) -> Bool {
         func places(_ texts: [String]) -> [String] {
@@ -79,7 +84,7 @@ struct RemoteCluster {
                 url,
                 path: "/version",
                 tls: configuration.peerTLS,
-                timeout: configuration.peerRequestTimeout,
+                timeout: Self.timeout(configuration),
                 on: loop
             )
             .wait(),

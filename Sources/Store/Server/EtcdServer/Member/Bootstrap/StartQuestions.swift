@@ -138,7 +138,7 @@ struct StartQuestions {
     func mayGoOnAlone(_ own: WALMetadata, _ members: [ClusterMember]) throws {
         let others = members.filter { $0.id != own.nodeID }.flatMap(\.peerURLs)
         var urls = others.compactMap { try? MemberURL(peer: $0) }
-        let timeout = self.configuration.peerTimeoutMilliseconds
+        let timeout = self.configuration.distantAnswerMilliseconds
         for attempt in 0...(Self.patience / timeout) where !urls.isEmpty {
             let survey = try self.survey(urls, timeout)
             if let answer = survey.answers.first(where: { $0.clusterID == own.clusterID }) {
