@@ -164,10 +164,6 @@ extension SwarmOptions {
         let most = election / 3 - self.latency - self.jitter
         self.distance = random.chance(0.5) ? most : most - random.upTo(most - 1)
         self.variesDistance = random.chance(0.3)
-        // A change of users through a follower takes a read and a write, of four messages each.
-        self.clientTimeout += 10 * self.distance
-        // Most elections of a distant bare majority end in a split vote.
-        self.recoveryTime += 1_000 * self.distance
     }
 
     /// Has a hazard strike no more often than that on average.

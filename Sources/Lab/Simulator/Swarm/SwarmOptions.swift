@@ -63,7 +63,16 @@ package struct SwarmOptions: Sendable {
     /// How much longer it may be.
     package var jitter: Int64 = 200_000
     /// The steady latency between members on top of that, each way, in nanoseconds.
-    package var distance: Int64 = 0
+    ///
+    /// `clientTimeout` and `recoveryTime` grow and shrink with it.
+    package var distance: Int64 = 0 {
+        didSet {
+            // A change of users through a follower takes a read and a write, of four messages each.
+            self.clientTimeout += 10 * (self.distance - oldValue)
+            // Elections, catching up and changes of members each take several round trips.
+            self.recoveryTime += 100 * (self.distance - oldValue)
+        }
+    }
     /// Whether each pair of members has a distance of its own, up to `distance`.
     package var variesDistance = false
     package var loss = 0.0
