@@ -49,14 +49,23 @@ import Workloads
     }
 
     @Test(arguments: [1, 5])
-    func `every kind of request succeeds at a third of the election timeout`(seconds: Int) {
+    func `the required requests succeed at a third of the election timeout`(seconds: Int) {
         var options = SwarmOptions(calm: 1)
         options.electionTicks = seconds * options.ticksPerSecond
         options.distance = Int64(seconds) * 333_000_000
-        options.clientTimeout += 8 * options.distance
         (options.faultPhase, options.operations, options.rate) = (10_000_000_000, 0, 20)
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
+        // Authentication is off, and the learner never starts.
+        #expect(result.refusedRequests == ["Auth.Authenticate", "Cluster.MemberPromote"])
+    }
+
+    @Test func `a seed without its distance has the timeouts of close members`() {
+        var options = SwarmOptions(drawnFrom: 13)
+        #expect(options.distance > 0)
+        options.leaveOut(.distance)
+        #expect(options.recoveryTime == SwarmOptions(calm: 13).recoveryTime)
+        #expect(options.clientTimeout.isMultiple(of: 500_000_000))
     }
 
     @Test func `the same seed gives the same run`() {

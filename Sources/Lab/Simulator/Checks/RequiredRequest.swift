@@ -22,23 +22,31 @@ struct RequiredRequest {
     let receivers: Receivers
     /// The errors that the cluster's state may call for, however close its members are.
     let refusals: [EtcdError]
+    /// Whether it names the learner that was to be added, and so may not find it if that was refused.
+    let needsLearner: Bool
     let make: (Context) -> ReplicaRequest
 
     init(
         _ shape: RPCShape,
         to receivers: Receivers = .everyVoter,
         allowing refusals: [EtcdError] = [],
+        needsLearner: Bool = false,
         _ make: @escaping (Context) -> ReplicaRequest
     ) {
         self.shape = shape
         self.receivers = receivers
         self.refusals = refusals
+        self.needsLearner = needsLearner
         self.make = make
     }
 }
 
 extension RequiredRequest {
-    /// Every kind, in an order in which each finds what it needs.
+    /// The kinds, in an order in which each finds what it needs.
+    ///
+    /// Left out are `RangeStream`, `Watch`, `Snapshot`, the lock, election and health services, and
+    /// all of the auth service but `UserAdd`, `UserList` and `Authenticate`. Of `Defragment`, only
+    /// the commit that precedes it is sent.
     static var all: [Self] { self.keys + self.accounts + self.maintenance + self.membership }
 
     private static var keys: [Self] {
@@ -90,19 +98,23 @@ extension RequiredRequest {
     private static var membership: [Self] {
         let number = Network.nodesMax + 1
         let (id, urls) = (UInt64(number), [World.peerURL(number)])
-        let refusals: [EtcdError] = [
-            .unhealthy, .tooManyLearners, .memberNotEnoughStarted, .memberNotFound,
-            .learnerNotReady,
-        ]
-        let changes: [(RPCShape, ReplicaRequest)] = [
-            (.memberAdd, .memberAdd(.init(peerURLs: urls, isLearner: true), id: id)),
-            (.memberUpdate, .memberUpdate(.init(id: id, peerURLs: [World.peerURL(number + 1)]))),
-            (.memberPromote, .memberPromote(.init(id: id))),
-            (.memberRemove, .memberRemove(.init(id: id))),
-        ]
-        return changes.map { shape, request in
-            Self(shape, to: .follower, allowing: refusals) { _ in request }
-        } + [
+        let unhealthy: [EtcdError] = [.unhealthy, .memberNotEnoughStarted]
+        return [
+            Self(.memberAdd, to: .follower, allowing: unhealthy + [.tooManyLearners]) { _ in
+                .memberAdd(.init(peerURLs: urls, isLearner: true), id: id)
+            },
+            Self(.memberUpdate, to: .follower, needsLearner: true) { _ in
+                .memberUpdate(.init(id: id, peerURLs: [World.peerURL(number + 1)]))
+            },
+            Self(
+                .memberPromote,
+                to: .follower,
+                allowing: unhealthy + [.learnerNotReady],
+                needsLearner: true
+            ) { _ in .memberPromote(.init(id: id)) },
+            Self(.memberRemove, to: .follower, allowing: unhealthy, needsLearner: true) { _ in
+                .memberRemove(.init(id: id))
+            },
             Self(.memberList) { _ in .memberList(.init(linearizable: true)) },
             Self(.moveLeader, to: .leader) { .moveLeader(.init(targetID: $0.follower)) },
         ]

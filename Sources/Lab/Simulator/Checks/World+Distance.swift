@@ -35,6 +35,8 @@ extension World {
             case .follower: [follower]
             case .leader: [self.nodes[leader]]
             }
+        let lacksLearner = required.needsLearner && self.refusedRequests.contains(.memberAdd)
+        let refusals = required.refusals + (lacksLearner ? [.memberNotFound] : [])
         for node in receivers {
             guard let core = node.core else { continue }
             let request = required.make(
@@ -42,7 +44,7 @@ extension World {
             )
             self.openRequiredCalls += 1
             self.call(
-                .required(refusals: required.refusals.map(\.message)),
+                .required(refusals: refusals.map(\.message)),
                 node.place,
                 .other(request, required.shape),
                 -1,
@@ -55,7 +57,11 @@ extension World {
     /// Takes the end of one of those calls; `error` is nil when it succeeded.
     func endRequired(_ call: Call, error: String?, refusals: [String]) {
         self.openRequiredCalls -= 1
-        guard let error, !refusals.contains(error) else { return }
+        guard let error else { return }
+        guard !refusals.contains(error) else {
+            self.refusedRequests.insert(call.message.shape)
+            return
+        }
         self.fail(
             .distance,
             "\(call.message.shape.name) failed at n\(call.node + 1) without a fault: \(error)"

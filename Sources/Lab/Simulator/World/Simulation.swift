@@ -1,4 +1,5 @@
 import Checkers
+import EtcdAPI
 package import Histories
 import MVCC
 import Raft
@@ -22,6 +23,8 @@ package struct SimulationResult {
     package var coverage: Coverage
     /// How often a minority was lost just after a leader had sent a change of the voters.
     package var lossesDuringChanges: Int
+    /// The names of the required requests that met an allowed refusal, sorted.
+    package var refusedRequests: [String]
     /// What happened last, in words.
     package var trace: [String]
 
@@ -60,6 +63,7 @@ extension SimulationResult {
             expectations: world.expectations,
             coverage: world.coverage,
             lossesDuringChanges: world.lossesDuringChanges,
+            refusedRequests: world.refusedRequests.map(\.name).sorted(),
             trace: world.violation == nil ? [] : world.trace.lines(traceLines) + world.portrait
         )
     }

@@ -56,7 +56,7 @@ extension World.Phase {
         case .quorum: "quorum"
         case .healed: "healed"
         case .reading: "final reads"
-        case .requesting: "requests of every kind"
+        case .requesting: "required requests"
         case .over: "checking"
         }
     }

@@ -24,7 +24,7 @@ package final class World {
         case healed
         /// Everything is read once more.
         case reading
-        /// Every kind of request is sent to distant members.
+        /// The required requests are sent to distant members.
         case requesting
         case over
     }
@@ -82,6 +82,8 @@ package final class World {
     /// The kinds of requests that are still to be sent, and the open calls of the last one.
     var requiredRequests: ArraySlice<RequiredRequest> = []
     var openRequiredCalls = 0
+    /// The kinds that met an allowed refusal.
+    var refusedRequests: Set<RPCShape> = []
     /// What members must have applied for the phase of the quorum to end.
     var quorumTarget: UInt64?
     /// When the last call of those that were answered was made.
