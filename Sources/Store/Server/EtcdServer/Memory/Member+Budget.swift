@@ -32,7 +32,9 @@ extension Member {
         case postponed
     }
 
-    /// Passes a call's request to the core. A write that would return much first waits for room, because
+    /// Passes a call's request to the core.
+    ///
+    /// A write that would return much first waits for room, because
     /// its response cannot be dropped.
     func request(_ request: ReplicaRequest, of call: Call, _ token: UInt64) {
         if request.readsKeys {

@@ -29,7 +29,9 @@ package final class ResponseBudget {
     private var turns = CircularBuffer<Account>()
     /// The room at which none of them could begin; nil once one of their accounts has shrunk.
     private var refusedAt: (room: Int, otherRoom: Int)?
-    /// The reads that wait between two chunks. They go first.
+    /// The reads that wait between two chunks.
+    ///
+    /// They go first.
     private var paused = CircularBuffer<() -> Void>()
     private let released: ReleasedShares
 

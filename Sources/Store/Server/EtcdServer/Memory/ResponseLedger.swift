@@ -65,7 +65,9 @@ package struct ResponseLedger {
 
     package var usedBytes: Int { self.readBytes + self.keptBytes + self.otherBytes }
 
-    /// What is left for new reads. Writes and watches cannot be ended, so they take at most half from them.
+    /// What is left for new reads.
+    ///
+    /// Writes and watches cannot be ended, so they take at most half from them.
     package var room: Int {
         self.bytesMax - self.readBytes - self.keptBytes - min(self.otherBytes, self.bytesMax / 2)
     }
@@ -73,7 +75,9 @@ package struct ResponseLedger {
     /// What is left of that half.
     var otherRoom: Int { self.bytesMax / 2 - self.otherBytes }
 
-    /// What is left for lists. The budget is short while there is none.
+    /// What is left for lists.
+    ///
+    /// The budget is short while there is none.
     var spareRoom: Int { self.room - self.bytesMax / 4 }
 
     /// Kept bytes do not count here, because they are freed only if their reads go on.
