@@ -72,7 +72,7 @@ import Testing
             var (shares, connections) = Self.fill(budget)
             connections += [Connection(), Connection()]
             var resumed: [String] = []
-            for (name, place) in [("a1", 40), ("a2", 40), ("gone", 41), ("b1", 41)] {
+            for (name, place) in [("gone", 40), ("a1", 40), ("a2", 40), ("b1", 41)] {
                 budget.wait(for: Self.mebibyte, in: connections[place].account()) {
                     name != "gone"
                 } then: { share in
