@@ -4,14 +4,9 @@ import Platform
 /// What this process takes of the machine; 0 where /proc does not tell.
 package enum OwnUsage {
     /// Its processor time, its own and the kernel's for it, in nanoseconds.
-    package static var processorTime: Int64 { Self.nanoseconds(of: CLOCK_PROCESS_CPUTIME_ID) }
-
-    /// The same for the calling thread.
-    package static var threadProcessorTime: Int64 { Self.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) }
-
-    private static func nanoseconds(of clock: clockid_t) -> Int64 {
+    package static var processorTime: Int64 {
         var time = timespec()
-        clock_gettime(clock, &time)
+        clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
         return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
     }
 

@@ -74,9 +74,9 @@ extension Member {
 
     private func answer() {
         guard !self.effects.replies.isEmpty else { return }
-        let bytes = TurnOutput(self.effects.bytes)
+        var bytes = TurnOutput(self.effects.bytes)
         for reply in self.effects.replies {
-            let message = self.message(of: reply, in: bytes)
+            let message = self.message(of: reply, in: &bytes)
             if case .part = reply.result {
                 self.take(piece: message, reply.token)
                 continue
@@ -97,11 +97,11 @@ extension Member {
     }
 
     /// Empty for a reply that has no bytes.
-    private func message(of reply: Reply, in bytes: TurnOutput) -> ResponseBytes {
+    private func message(of reply: Reply, in bytes: inout TurnOutput) -> ResponseBytes {
         switch reply.result {
         case .failed, .forward: return ResponseBytes()
         case .message(let range), .part(let range):
-            let written = bytes[range]
+            let written = bytes.buffer(for: range)
             guard !self.effects.deferredRows.isEmpty else { return ResponseBytes(written) }
             return ResponseBytes(
                 written,
@@ -148,11 +148,11 @@ extension Member {
         self.core.keyspace.watchMessages.removeAll()
     }
 
-    private func send(watchMessages: [WatchMessages.Message], _ bytes: TurnOutput) {
+    private func send(watchMessages: [WatchMessages.Message], _ bytes: consuming TurnOutput) {
         for message in watchMessages {
             let events = SharedBytes(message.events, count: message.eventBytes)
-            self.watchStreams[message.stream]?
-                .send(bytes[message.range], events.count > 0 ? events : nil)
+            let start = bytes.buffer(for: message.range)
+            self.watchStreams[message.stream]?.send(start, events.count > 0 ? events : nil)
         }
     }
 

@@ -1,22 +1,31 @@
 import NIOCore
 
 /// The encoded messages of one turn, from which each takes its buffer.
+///
+/// Neighbouring messages share a block, which is small because one unsent slice keeps all of it.
 struct TurnOutput {
-    /// One unsent slice keeps a whole buffer, so only a small one is shared.
-    private static let sharedBytesMax = 64 << 10
+    private static let blockBytes = 64 << 10
 
     private let bytes: [UInt8]
-    private let shared: ByteBuffer?
+    private var block = ByteBuffer()
+    private var blockStart = 0
 
-    init(_ bytes: [UInt8]) {
-        self.bytes = bytes
-        self.shared = bytes.count <= Self.sharedBytesMax ? ByteBuffer(bytes: bytes) : nil
+    init(_ bytes: [UInt8]) { self.bytes = bytes }
+
+    mutating func buffer(for range: Range<Int>) -> ByteBuffer {
+        let offset = range.lowerBound - self.blockStart
+        if let slice = self.block.getSlice(at: offset, length: range.count) { return slice }
+        guard range.count < Self.blockBytes / 4 else { return self.copy(range) }
+        self.blockStart = range.lowerBound
+        self.block = self.copy(
+            self.blockStart..<min(self.bytes.count, self.blockStart + Self.blockBytes)
+        )
+        return self.buffer(for: range)
     }
 
-    subscript(range: Range<Int>) -> ByteBuffer {
-        self.shared?.getSlice(at: range.lowerBound, length: range.count)
-            ?? self.bytes.withUnsafeBytes {
-                ByteBuffer(bytes: UnsafeRawBufferPointer(rebasing: $0[range]))
-            }
+    private func copy(_ range: Range<Int>) -> ByteBuffer {
+        self.bytes.withUnsafeBytes {
+            ByteBuffer(bytes: UnsafeRawBufferPointer(rebasing: $0[range]))
+        }
     }
 }

@@ -5,9 +5,8 @@ import StorePlatform
 enum MemoryMonitor {
     /// Below this there is little to return.
     private static let trimmedBytesMin = 32 << 20
-    /// The pause after a trim is so many times as long as the trim took, up to a limit in nanoseconds.
-    private static let trimPauseFactor: Int64 = 200
-    private static let trimPauseMax: Int64 = 30_000_000_000
+    /// Nanoseconds between trims while memory is plentiful, because a busy member takes the pages again.
+    private static let trimPause: Int64 = 10_000_000_000
 
     /// Calls `report` with the free bytes once a second, for as long as the process runs.
     static func start(report: @escaping @Sendable (_ freeBytes: Int) -> Void) {
@@ -16,15 +15,14 @@ enum MemoryMonitor {
             var nextTrim: Int64 = 0
             while true {
                 let memory = OwnMemory()
-                report(memory.freeBytes())
+                let freeBytes = memory.freeBytes()
+                report(freeBytes)
+                let isDue = MonotonicClock.now() >= nextTrim || freeBytes < memory.anonymous
+                if isDue, memory.anonymous >= Self.trimmedBytesMin {
+                    Allocator.trim()
+                    nextTrim = MonotonicClock.now() + Self.trimPause
+                }
                 Pause.milliseconds(1_000)
-                guard memory.anonymous >= Self.trimmedBytesMin, MonotonicClock.now() >= nextTrim
-                else { continue }
-                let before = OwnUsage.threadProcessorTime
-                Allocator.trim()
-                let took = OwnUsage.threadProcessorTime - before
-                nextTrim =
-                    MonotonicClock.now() + min(took * Self.trimPauseFactor, Self.trimPauseMax)
             }
         }
     }
