@@ -192,6 +192,8 @@ def many_small_reads(options: argparse.Namespace, directory: str) -> str:
             for connection in frozen * 10:
                 connection.call(RANGE, request, times=50)
             settle(member)
+            require(metric(member, "tern_response_budget_waiting_calls"), "no read waits for room")
+            require_whole(ask(member, request), 60_000)
         growth = max(sizes) - sizes[0]
         require(growth < 200, f"the member grew by {growth:.0f} MiB")
     return f"the member grew by {growth:.0f} MiB"
