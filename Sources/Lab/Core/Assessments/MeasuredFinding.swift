@@ -204,7 +204,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             all.append(
                 Self(
                     .electionsWithoutFault,
-                    "The cluster held \(Figures.quantity(count, "election")) that no fault explains."
+                    "The cluster held \(Figures.quantity(count, "election")) while no step was active or recovering."
                 )
             )
         }
@@ -234,15 +234,15 @@ package struct MeasuredFinding: Sendable, Hashable {
         var all: [Self] = []
         let unexplained = course.writes.outages.filter { $0.fault == nil }
         if let longest = unexplained.max(by: { $0.gap < $1.gap }) {
-            let late = unexplained.count { 10 * course.wait(of: $0).harnessDelay > $0.length }
+            let late = unexplained.count { 10 * course.harnessDelay(in: $0.time) > $0.length }
             let doubt =
                 late == 0
                 ? ""
                 : " This machine was busy: the lab itself was late during \(unexplained.count == 1 ? "it" : "\(late) of them")."
             let text =
-                "Clients saw \(Figures.quantity(unexplained.count, "write outage")) whose start no fault explains."
+                "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began while no step was active or recovering."
                 + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest))."
-            let sentences = course.namingOtherFaults(during: longest, after: text) + doubt
+            let sentences = text + course.otherSteps(during: longest) + doubt
             all.append(Self(.outagesWithoutFault, sentences))
         }
         let outages = course.writes.outages
@@ -253,7 +253,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             let length = (longest.isClosed ? "" : "over ") + SpanText.rounded(longest.length)
             let text =
                 "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
-            all.append(Self(.longestOutage, course.namingOtherFaults(during: longest, after: text)))
+            all.append(Self(.longestOutage, text + course.otherSteps(during: longest)))
         }
         return all
     }

@@ -45,8 +45,6 @@ extension Fault {
     /// Whether an affected member has no process until the fault is over.
     public var keepsDown: Bool { self.rules.keepsDown }
 
-    package var isMild: Bool { self.rules.isMild }
-
     /// The signal with which it ends members' processes; nil if it sends none.
     public var signal: Int32? {
         if case .signal(let number) = self.process?.effect { return number }

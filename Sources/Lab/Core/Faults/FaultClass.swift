@@ -16,8 +16,6 @@ protocol FaultClass: Hashable, Sendable {
     var words: [String] { get }
     var isInstant: Bool { get }
     var keepsDown: Bool { get }
-    /// Whether members keep serving under it, so that another fault is the likelier cause of an outage.
-    var isMild: Bool { get }
     /// Whether members stop serving when the fault is requested, before it is known to have taken effect.
     var beginsAtRequest: Bool { get }
     var requirements: [Capability] { get }

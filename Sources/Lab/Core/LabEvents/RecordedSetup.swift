@@ -1,5 +1,4 @@
 package import ClusterModel
-import Faults
 package import Histories
 
 /// The settings in a history's header that its figures depend on.
@@ -28,8 +27,6 @@ package struct RecordedSetup: Sendable {
     package let syncTime: Int64?
     /// The shortest start that a probe can end, in nanoseconds.
     package let startLimit: Int64?
-    /// The expectation `writeOutage`, in nanoseconds; no longer gap counts as an ordinary one.
-    package let writeOutageLimit: Int64?
 
     /// Whether the load went through the endpoint, so that each request may have had another apiserver.
     package var isBalanced: Bool { self.endpoint != nil && !self.apiservers.isEmpty }
@@ -46,10 +43,6 @@ package struct RecordedSetup: Sendable {
         (self.quota, self.memoryLimit) = (amount(.quota), amount(.memoryLimit))
         (self.roundTrip, self.syncTime) = (amount(.roundTrip), amount(.syncTime))
         self.startLimit = amount(.startLimit)
-        let token = history.words(of: .expected).last { $0.hasPrefix("writeOutage=") }
-        self.writeOutageLimit = token.flatMap {
-            try? SpanText.parse(String($0.trimmingPrefix("writeOutage=")))
-        }
         self.skipsSyncs = history[.skipsSyncs] != nil
         self.managerCount = max(1, history.words(of: .controllerManagers).count)
         let timeout = history[.clientTimeout].flatMap { Int64($0) } ?? 0

@@ -19,7 +19,9 @@ package struct ClusterStates: Sendable {
         var slowed: Set<String> = []
         /// Whether any fault is on a link of the clients.
         var hasClientFault = false
-        /// Nil if the answer depends on a member or a fault that the lab could not observe.
+        /// The cluster as the steps alone leave it: without the exits and freezes that no step asked for.
+        var planned: Reachability
+        /// Whether the steps leave a majority able to serve; nil if the lab could not observe a member or a fault.
         var hasQuorum: Bool?
 
         /// The cluster without the members that do not count towards the quorum.
@@ -31,22 +33,22 @@ package struct ClusterStates: Sendable {
 
         /// Whether a member is out of service for a reason of its own, and not for lack of a quorum.
         package func isImpaired(_ member: String) -> Bool {
-            let cluster = self.working
-            return cluster.down.contains(member) || cluster.frozen.contains(member)
-                || self.hasQuorum != false && cluster.isCutOff(member)
+            self.working.keepsOutOfService(member)
         }
     }
 
     /// Ascending, and without gaps from the earliest time to the latest.
     let all: [State]
 
-    init(_ timeline: RunTimeline, faults: [FaultRecord]) {
+    init(of history: History, _ timeline: RunTimeline, faults: [FaultRecord]) {
+        let downtime = PlannedDowntime(in: history, timeline, faults: faults)
         var coming = faults.filter { !$0.actsOnProcesses }.sorted { $0.onset < $1.onset }[...]
         var changes = Set(timeline.voters.map(\.time) + [.min])
         for fault in coming { changes.formUnion([fault.onset, fault.end ?? .min]) }
         for (member, spans) in timeline.members {
             changes.formUnion(spans.map(\.time.lowerBound))
             changes.formUnion(timeline.stops[member, default: []].flatMap(\.bounds))
+            changes.formUnion(downtime.times[member, default: []].flatMap(\.bounds))
         }
         let times = changes.subtracting([.max]).sorted()
         var active: [FaultRecord] = []
@@ -55,7 +57,7 @@ package struct ClusterStates: Sendable {
                 active.append(coming.removeFirst())
             }
             active.removeAll { ($0.end ?? .max) <= start }
-            return Self.state(during: start..<end, timeline, faults: active)
+            return Self.state(during: start..<end, timeline, downtime, faults: active)
         }
     }
 
@@ -73,12 +75,14 @@ package struct ClusterStates: Sendable {
     private static func state(
         during time: Range<Int64>,
         _ timeline: RunTimeline,
+        _ downtime: PlannedDowntime,
         faults: [FaultRecord]
     ) -> State {
         let now = time.lowerBound
-        var state = State(time: time, cluster: Reachability(members: timeline.voters(at: now)))
-        state.cluster.needsMajority = timeline.hasQuorums
-        for fault in faults where fault.isVerified { state.cluster.impair(by: fault) }
+        var cluster = Reachability(members: timeline.voters(at: now))
+        cluster.needsMajority = timeline.hasQuorums
+        for fault in faults where fault.isVerified { cluster.impair(by: fault) }
+        var state = State(time: time, cluster: cluster, planned: cluster)
         // So far only disks have frozen a member.
         swap(&state.stalled, &state.cluster.frozen)
         state.slowed = Set(faults.filter(\.fault.slowsMembers).flatMap(\.resolved))
@@ -93,11 +97,14 @@ package struct ClusterStates: Sendable {
             if timeline.stops[member, default: []].contains(time: now) {
                 state.stopping.insert(member)
             }
+            if downtime.times[member, default: []].contains(time: now) {
+                state.planned.down.insert(member)
+            }
         }
         state.hasClientFault = faults.contains {
             $0.fault.link != nil && !$0.ends.allSatisfy(timeline.members.map(\.name).contains)
         }
-        let best = state.working
+        let best = state.planned
         var worst = best
         worst.down.formUnion(unobserved)
         for fault in faults where !fault.isVerified { worst.impair(by: fault) }
@@ -108,6 +115,15 @@ package struct ClusterStates: Sendable {
             state.hasQuorum = false
         }
         return state
+    }
+}
+
+extension Reachability {
+    /// Whether a member is down, frozen or cut off, apart from a loss of the quorum that affects all.
+    func keepsOutOfService(_ member: String) -> Bool {
+        if self.down.contains(member) || self.frozen.contains(member) { return true }
+        let hasQuorum = !self.needsMajority || !self.possibleLeaders.isEmpty
+        return hasQuorum && self.isCutOff(member)
     }
 }
 

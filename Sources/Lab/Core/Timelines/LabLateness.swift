@@ -37,17 +37,29 @@ package struct LabLateness: Sendable {
         }
     }
 
+    /// The times in which somebody waited for the lab, ascending.
+    var times: [Range<Int64>] { self.stretches.map(\.time) }
+
+    /// The series of delays of at least 100 ms that are at most a second apart, ascending.
+    ///
+    /// A machine that stalls the lab so often also slows the members between the delays.
+    var overloads: [Range<Int64>] {
+        let stalls = self.stretches.filter { $0.longest.length >= History.canaryInterval }
+        return zip(stalls, stalls.dropFirst())
+            .filter { $1.time.lowerBound - $0.time.upperBound <= 1_000_000_000 }
+            .map { $0.time.lowerBound..<$1.time.upperBound }.merged
+    }
+
     /// The longest delay; nil when the lab was never late.
     package var longest: LabDelay? {
         self.stretches.map(\.longest).max { $0.length < $1.length }
     }
 
-    /// Whether a period of more than two seconds has a delay of some length in most of its seconds.
-    package func isOverloaded(during time: Range<Int64>, byAtLeast length: Int64 = 0) -> Bool {
+    /// Whether a period of more than two seconds has a delay in most of its seconds.
+    package func isOverloaded(during time: Range<Int64>) -> Bool {
         let second: Int64 = 1_000_000_000
         let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
         let delays = self.stretches[first...].prefix { $0.time.lowerBound < time.upperBound }
-            .filter { $0.longest.length >= length }
         // A delay counts for the second in which it ends, and one more for each second that it lasts.
         let lateSeconds = delays.map { delay -> Range<Int64> in
             let part = delay.time.clamped(to: time)

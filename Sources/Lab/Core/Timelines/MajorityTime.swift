@@ -1,14 +1,14 @@
 package import Histories
 import LabEvents
 
-/// The times in which a cluster had a quorum.
+/// The times in which the steps left a majority able to serve, and no restore was in progress.
 ///
 /// Only those count against a limit.
 package struct MajorityTime: Sendable {
-    /// The times without a quorum or in a restore, ascending.
+    /// The excluded times, ascending.
     package let gaps: [Range<Int64>]
     /// The times in which the lab could not tell, ascending.
-    private let unknown: [Range<Int64>]
+    let unknown: [Range<Int64>]
     private let restores: [Range<Int64>]
 
     init(
@@ -39,17 +39,12 @@ package struct MajorityTime: Sendable {
     package func pieces(of time: Range<Int64>) -> [Range<Int64>] { self.gaps.gaps(in: time) }
 
     func length(within time: Range<Int64>) -> Int64 { self.pieces(of: time).length }
-
-    /// The part of that length in which the quorum was unknown.
-    package func unknownLength(within time: Range<Int64>) -> Int64 {
-        self.pieces(of: time).flatMap(self.unknown.parts).length
-    }
 }
 
 extension History {
-    /// Whether the events up to a time show that the cluster has no quorum then.
+    /// Whether the events up to a time show that the steps leave no quorum then.
     package func lacksQuorum(at time: Int64) -> Bool {
-        ClusterStates(RunTimeline(of: self, until: time + 1), faults: self.faults)
+        ClusterStates(of: self, RunTimeline(of: self, until: time + 1), faults: self.faults)
             .state(at: time).hasQuorum == false
     }
 }

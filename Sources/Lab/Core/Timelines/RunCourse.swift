@@ -9,18 +9,20 @@ package struct RunCourse: Sendable {
     package var clock: LoadClock { self.history.clock }
     /// What became of each fault, by the time it was asked for.
     package let faults: [FaultRecord]
-    /// When each of them could keep the cluster from serving.
-    let effects: [Range<Int64>]
+    let steps: StepTimes
     /// When the last thing happened: nanoseconds since the run's start.
     package let duration: Int64
     package let timeline: RunTimeline
-    /// When the cluster had a quorum.
-    package let majority: MajorityTime
-    package private(set) var writes: Acknowledgements
+    package let circumstances: Circumstances
+    package var majority: MajorityTime { self.circumstances.majority }
+    package let writes: Acknowledgements
     /// When linearizable reads were answered.
-    package private(set) var reads: Acknowledgements
-    /// What each fault cost, in the order of `faults`.
+    package let reads: Acknowledgements
+    package let leader: LeaderTimeline
+    /// The row of each fault, in the order of `faults`.
     package private(set) var outages: [FaultOutage] = []
+    /// The recoveries of the steps that disturbed the cluster and ended during the load.
+    package private(set) var recoveries: [Recovery] = []
     /// The times in which there may have been no leader, ascending; limits apply to these.
     package let possibleVacancies: [Election]
     /// Those of them in which the leader is known to have been lost.
@@ -32,19 +34,17 @@ package struct RunCourse: Sendable {
     package let exits: [UnplannedExit]
     /// Those of the whole load.
     package let failedRequests: FailedRequests
-    /// If so, the record of the lab's own delays and acts may be incomplete.
-    let hasLabFailure: Bool
     /// See `History.startDelays`.
     package let startDelays: [Range<Int64>]
-    /// The workload's requests during `startDelays`.
-    package let requestsInStartDelays: RequestCount
+    /// The times in which the lab itself may have failed requests, ascending.
+    package let excusedTimes: [Range<Int64>]
+    /// The workload's requests in those times.
+    package let excusedRequests: RequestCount
     /// The final comparison of the members; nil when there was none after the last restore.
     package let agreement: MemberAgreement?
     package let lateness: LabLateness
     package let program: ProgramCourse
     package let epochs: Epochs
-    /// The end of the load, if the lab then healed a fault.
-    package let finalHeal: Int64?
     package let states: ClusterStates
     package let catchUps: CatchUps
     package let claims: LeaderClaims
@@ -52,8 +52,11 @@ package struct RunCourse: Sendable {
     let delayedResponses: Set<Int64>
     let requests: LoadRequests
 
-    /// Works it out; the faults are those of the history's events unless others are given.
-    package init(of history: History, faults: [FaultRecord]? = nil) {
+    /// Works it out from the history alone, and reads no expectation.
+    ///
+    /// The faults are those of the history's events unless others are given. `unknown` adds to the time
+    /// that may not count against the system.
+    package init(of history: History, faults: [FaultRecord]? = nil, unknown: [UnknownTime] = []) {
         let faults = (faults ?? history.faults).enumerated()
             .sorted {
                 ($0.element.requestedStart, $0.offset) < ($1.element.requestedStart, $1.offset)
@@ -61,125 +64,103 @@ package struct RunCourse: Sendable {
             .map(\.element)
         let duration = Self.duration(history)
         var timeline = RunTimeline(of: history, until: duration)
-        let states = ClusterStates(timeline, faults: faults)
-        let failures = history.failureTimes
-        let effects = faults.map {
-            timeline.effect(of: $0, failure: failures[$0.id], until: duration)
-        }
-        let restores = zip(faults, effects).filter { fault, _ in fault.isRestore }.map(\.1)
+        let states = ClusterStates(of: history, timeline, faults: faults)
+        let steps = StepTimes(faults, in: history, timeline, until: duration)
+        let restores = zip(faults, steps.effects).filter { fault, _ in fault.isRestore }.map(\.1)
         let majority = MajorityTime(states, timeline, restores: restores, until: duration)
+        let lateness = LabLateness(in: history)
+        let circumstances = Circumstances(
+            of: history,
+            timeline,
+            faults: faults,
+            majority: majority,
+            lateness: lateness,
+            adding: unknown,
+            until: duration
+        )
         let requests = LoadRequests(of: history, timeline, until: duration)
-        let leaderships: any LeaderEvidence =
+        let search = OutageSearch(for: .write, in: requests, majority: majority)
+        var writes = Acknowledgements(search, of: .write, in: requests, circumstances)
+        var reads = Acknowledgements(of: .read, in: requests, circumstances)
+        let evidence: any LeaderEvidence =
             if history.hasEtcdAPI {
                 Leaderships(of: history, timeline, states, faults: faults, until: duration)
             } else {
-                RoleClaims(
-                    timeline,
-                    states,
-                    requests: requests,
-                    majority: majority,
-                    until: duration
-                )
+                RoleClaims(timeline, states, requests: requests, writes: search, until: duration)
             }
-        let losses = leaderships.vacancies(under: majority)
-        timeline.leaders = LeaderSpan.fillingGaps(leaderships.spans, until: duration)
-        let program = ProgramCourse(
-            of: history,
-            timeline,
-            lastRequest: requests.end
+        let loadStart = min(timeline.start(of: .load) ?? .min, faults.first?.requestedStart ?? .max)
+        var leader = LeaderTimeline(
+            evidence.vacancies,
+            circumstances,
+            load: min(loadStart, timeline.loadEnd)..<timeline.loadEnd,
+            unserved: writes.outages.filter { !$0.isClosed },
+            until: duration
         )
-        self.setup = RecordedSetup(of: history)
-        self.exits = UnplannedExit.all(in: history, faults: faults)
-        self.effects = effects
-        let causes = Attribution(
-            to: faults,
+        timeline.leaders = LeaderSpan.fillingGaps(evidence.spans, until: duration)
+
+        let program = ProgramCourse(of: history, timeline, lastRequest: requests.end)
+        let recoveries = RecoverySearch(
+            steps,
             timeline,
-            self.setup,
-            instances: program.instances,
-            exits: self.exits,
-            effects: effects
-        )
-        let labelled = causes.attributed(losses, majority)
-        // Without an election, a time below the resolution is no evidence that the leader was lost.
-        let gaps = losses.filter { !$0.isSameTerm || $0.time.count > $0.error }
-            .flatMap { $0.unknown.isEmpty ? [$0.time] : $0.unknown.gaps(in: $0.time) }
-        let known = labelled.filter { !$0.isInDoubt }
-        func acknowledgements(of wanted: OperationClass) -> Acknowledgements {
-            let search = OutageSearch(for: wanted, in: requests, majority: majority)
-            let found = search.acknowledgements(
-                vacancies: gaps,
-                impairments: leaderships.impairments
-            )
-            let partial = PartialOutages(of: wanted, in: requests)
-            return causes.attributed(partial.added(to: found, majority: majority), known)
+            states,
+            requests,
+            writes: writes,
+            circumstances
+        ).all()
+        let catchUps = CatchUps(history: history, timeline, states)
+        let catchUpTimes = faults.indices.map {
+            catchUps.time(after: faults[$0], reach: steps.reach(of: $0))
         }
+        let rows = StepRows(
+            steps,
+            recoveries: recoveries,
+            catchUps: catchUpTimes,
+            instances: program.instances
+        )
+        rows.assign(&writes)
+        rows.assign(&reads)
+        rows.assign(&leader, states)
+
         let index = RequestIndex(requests)
         self.history = history
-        self.delayedResponses = history.delayedResponses
+        self.setup = RecordedSetup(of: history)
         self.faults = faults
+        self.steps = steps
         self.duration = duration
         self.timeline = timeline
         self.states = states
-        self.finalHeal = timeline.start(of: .recovery).flatMap { time in
-            let isHealing = faults.contains {
-                !$0.isOperation && $0.start <= time && time <= ($0.requestedEnd ?? .max)
-            }
-            return isHealing ? time : nil
-        }
-        self.majority = majority
+        self.circumstances = circumstances
         self.requests = requests
-        self.possibleVacancies = labelled.filter { !$0.isSameTerm || $0.length > $0.error }
+        self.writes = writes
+        self.reads = reads
+        self.leader = leader
+        // Without an election, a time below the resolution is no evidence that the leader was lost.
+        self.possibleVacancies = leader.vacancies.filter { !$0.isSameTerm || $0.length > $0.error }
         self.vacancies = self.possibleVacancies.filter { !$0.isInDoubt }
-        self.electionResolution = type(of: leaderships).resolution
-        self.elections = labelled.filter { !$0.isSameTerm }
-        self.writes = acknowledgements(of: .write)
-        self.reads = acknowledgements(of: .read)
+        self.elections = leader.vacancies.filter { !$0.isSameTerm }
+        self.electionResolution = type(of: evidence).resolution
+        self.exits = UnplannedExit.all(in: history, faults: faults)
+        self.delayedResponses = history.delayedResponses
         self.failedRequests = index.failures(
             calledIn: History.times.lowerBound..<History.times.upperBound
         )
-        self.hasLabFailure = history.events(of: Undecided.self).contains {
-            $0.event.reason == .labFailure
-        }
-        let startDelays = history.startDelays(until: duration)
-        self.startDelays = startDelays
-        self.requestsInStartDelays = startDelays.map { index.failures(calledIn: $0).total }.sum
-        self.catchUps = CatchUps(history: history, timeline, states)
+        self.excusedTimes = circumstances.excusedCalls(beside: writes, timeout: requests.timeout)
+        self.excusedRequests = self.excusedTimes.map(index.total).sum
+        self.startDelays = history.startDelays(until: duration)
+        self.catchUps = catchUps
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.claims = LeaderClaims(in: history, timeline, faults: faults)
         self.program = program
-        self.lateness = LabLateness(in: history)
-        if !faults.isEmpty { self.tabulateOutages(index) }
-    }
-
-    /// An outage without another cause belongs to the fault in whose recovery it begins.
-    private mutating func tabulateOutages(_ requests: RequestIndex) {
-        self.outages = OutageTable(of: self, requests).rows()
-        let writes = self.recoveringFaults(in: self.writes)
-        let reads = self.recoveringFaults(in: self.reads)
-        guard !writes.isEmpty || !reads.isEmpty else { return }
-        for (outage, fault) in writes { self.writes.outages[outage].fault = fault }
-        for (outage, fault) in reads { self.reads.outages[outage].fault = fault }
-        self.outages = OutageTable(of: self, requests).rows()
-    }
-
-    /// The positions of the unexplained outages that begin in a recovery, and those of its fault.
-    private func recoveringFaults(in answers: Acknowledgements) -> [(outage: Int, fault: Int)] {
-        var found: [(outage: Int, fault: Int)] = []
-        for (index, outage) in answers.outages.enumerated() where outage.fault == nil {
-            guard self.vacancies.overlapping(outage.time).isEmpty, !self.isOverload(outage) else {
-                continue
-            }
-            let start = outage.time.lowerBound
-            let cause = self.outages.last { row in
-                guard let healed = self.faults[row.fault].end, let recovery = row.recovery else {
-                    return false
-                }
-                return healed < start && start - healed < recovery
-            }
-            if let cause { found.append((outage: index, fault: cause.fault)) }
+        self.lateness = lateness
+        guard !faults.isEmpty else { return }
+        let table = OutageTable(of: self, index, rows.active)
+        self.outages = faults.indices.map {
+            table.row(of: $0, recovery: recoveries[$0], catchUp: catchUpTimes[$0])
         }
-        return found
+        self.recoveries = self.outages.filter {
+            $0.needsRecovery && !faults[$0.fault].touches(program.instances)
+        }.compactMap { recoveries[$0.fault] }
     }
 
     package func acknowledgements(of operations: OperationClass) -> Acknowledgements {
@@ -187,15 +168,18 @@ package struct RunCourse: Sendable {
         case .write: self.writes
         case .read: self.reads
         case .serializableRead, .other:
-            OutageSearch(for: operations, in: self.requests, majority: self.majority)
-                .acknowledgements(vacancies: [])
+            Acknowledgements(of: operations, in: self.requests, self.circumstances)
         }
     }
 
     /// Whether a run on the lab's own cluster began its load, and did not reach its final reads.
-    package var isUnfinished: Bool {
-        let phases = self.timeline.phases.map(\.event)
-        return phases.contains(.setup) && phases.contains(.load) && !phases.contains(.final)
+    package var isUnfinished: Bool { self.timeline.isUnfinished }
+
+    /// The counted part of a period in which the lab was late or put off a member's start, in nanoseconds.
+    package func harnessDelay(in time: Range<Int64>) -> Int64 {
+        let pieces = self.majority.pieces(of: time)
+        let late = self.lateness.share(of: pieces.flatMap(self.startDelays.gaps))?.length ?? 0
+        return late + pieces.flatMap(self.startDelays.parts).length
     }
 
     /// The number of the workload's acknowledged writes.

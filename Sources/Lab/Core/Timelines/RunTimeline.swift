@@ -92,6 +92,12 @@ package struct RunTimeline: Sendable {
     /// When the final reads began; `Int64.max` if there were none.
     package var loadEnd: Int64 { self.start(of: .final) ?? .max }
 
+    /// Whether a run on the lab's own cluster began its load, and did not reach its final reads.
+    var isUnfinished: Bool {
+        let phases = self.phases.map(\.event)
+        return phases.contains(.setup) && phases.contains(.load) && !phases.contains(.final)
+    }
+
     package func voters(at time: Int64) -> [String] {
         (self.voters[..<self.voters.countInFront { $0.time <= time }].last ?? self.voters.first)?
             .members ?? []

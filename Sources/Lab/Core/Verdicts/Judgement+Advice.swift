@@ -215,9 +215,8 @@ extension Judgement {
     }
 
     private var slowFileReads: [String] {
-        let limits: [CheckName] = [.writeOutage, .newLeaderWithin, .failedRequests]
         let isLimitUndecided = self.results.contains {
-            $0.status == .inconclusive && limits.contains($0.name)
+            $0.status == .inconclusive && $0.name.limitsAvailability
         }
         guard self.status == .inconclusive, isLimitUndecided, self.delayedStart != nil else {
             return []

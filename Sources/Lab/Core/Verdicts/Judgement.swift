@@ -60,15 +60,17 @@ package final class Judgement: Sendable {
     ///   - expectations: What it is held to.
     ///   - model: Its data model; nil for the built-in one of its operations.
     ///   - known: What is known about the run and does not follow from its history.
+    ///   - unknown: Further time that may not count against the system.
     ///   - effort: How hard the checkers try.
     package init(
         of history: History,
         held expectations: Expectations,
         model: (any DataModel)? = nil,
         known: CheckOutcome = CheckOutcome(),
+        unknown: [UnknownTime] = [],
         effort: Effort = .full
     ) {
-        let course = RunCourse(of: history)
+        let course = RunCourse(of: history, unknown: unknown)
         let model = model ?? history.model
         var data = model.check(course, held: expectations, effort: effort)
         data.results.sweep.verdict = data.results.sweep.verdict.explained(
@@ -83,7 +85,7 @@ package final class Judgement: Sendable {
         DiscardedData(in: course)?.excuse(&findings, &results, orderCheck: data.name)
         var outcome = known
         if let delay = course.longDelay { outcome.append(delay) }
-        if course.isUnfinished { Self.doubtUnfinished(history, &outcome, &results) }
+        if course.isUnfinished { outcome.append(Undecided.unfinished) }
         outcome.violations +=
             history.events(of: Violation.self).map(\.event) + crashes.outcome.violations
         let recorded = history.events(of: Undecided.self).map(\.event)
@@ -161,30 +163,6 @@ package final class Judgement: Sendable {
         }
         if let difference = AgreementChecker.difference(in: course) {
             outcome.violations.append(difference)
-        }
-    }
-
-    /// The rest of the load could lower a share or a percentile, and unrecorded delays may explain any time.
-    private static func doubtUnfinished(
-        _ history: History,
-        _ outcome: inout CheckOutcome,
-        _ results: inout [ExpectationResult]
-    ) {
-        outcome.append(Undecided.unfinished)
-        let hasDelays = history.events(of: Undecided.self).contains {
-            $0.event.reason == .incompleteHistory
-        }
-        for (index, result) in results.enumerated()
-        where result.name.limitsAvailability && result.status == .violated {
-            if ![.newLeaderWithin, .writeOutage].contains(result.name) {
-                results[index] = result.doubted(
-                    "The limit is for the whole load, of which a part is missing."
-                )
-            } else if !hasDelays {
-                results[index] = result.doubted(
-                    "The lab ended before it had recorded its own delays."
-                )
-            }
         }
     }
 

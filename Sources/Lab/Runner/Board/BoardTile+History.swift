@@ -64,9 +64,7 @@ extension BoardTile {
             return BoardTile(nil, "Nothing checked", reason)
         }
         let count = Figures.quantity(checked, "operation")
-        guard let expectations,
-            (expectations.writeOutage ?? expectations.newLeaderWithin) != nil
-                || !expectations.percentiles.isEmpty || expectations.failedRequests != nil
+        guard let expectations, expectations.limitsAvailability
         else { return BoardTile(.holds, "No violation so far", count) }
         return BoardTile(nil, "No violation so far", "\(count); limits are checked at the end")
     }

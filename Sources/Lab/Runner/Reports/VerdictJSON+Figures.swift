@@ -68,6 +68,9 @@ extension VerdictJSON {
             ("requests", .integer(count.requests)), ("failed", .integer(count.failed)),
             ("time", .optional(count.time)), ("failedTime", .optional(count.failedTime)),
         ]
+        if let least = count.failedTimeMin, let most = count.failedTimeMax {
+            fields += [("failedTimeMin", .integer(least)), ("failedTimeMax", .integer(most))]
+        }
         if let delay = count.harnessDelay { fields.append(("harnessDelay", .integer(delay))) }
         return fields
     }
@@ -123,12 +126,20 @@ extension VerdictJSON {
     }
 
     private static func circumstances(of event: some Interruption, _ course: RunCourse) -> Fields {
-        let wait = course.wait(of: event)
+        let wait = TimeSample(of: event, in: course)
         return [
             ("fault", event.fault.map { .integer(course.faults[$0].id) } ?? .null),
             ("harnessDelay", .integer(wait.harnessDelay)),
             ("uncertainty", .optional(wait.uncertainty)),
             ("lowerBound", .boolean(!wait.isOver)),
+            ("bounds", Self.bounds(event.bounds)),
         ]
+    }
+
+    static func bounds(_ bounds: Bounds) -> JSONText {
+        .object([
+            ("min", .integer(bounds.least)), ("max", .optional(bounds.most)),
+            ("reasons", .strings(bounds.reasons)),
+        ])
     }
 }

@@ -189,6 +189,8 @@ enum VerdictJSON {
             ("writeOutage", Self.gap(isCutShort ? nil : outage.writeOutage)),
             ("readOutage", Self.gap(isCutShort ? nil : outage.readOutage)),
             ("recovery", .optional(outage.recovery)),
+            ("recoveryBounds", outage.recoveryBounds.map(Self.bounds) ?? .null),
+            ("otherFaults", .array(outage.otherFaults.map { .integer(report.faults[$0].id) })),
             ("catchUp", .optional(outage.catchUp)),
             ("termsBurnt", .optional(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
@@ -198,7 +200,7 @@ enum VerdictJSON {
         ]
         let failures = outage.failedRequests
         let hasFailures = failures.total.failed + failures.application.failed > 0
-        if hasFailures, outage.sharesFailures || outage.includesOtherFailures {
+        if hasFailures, outage.sharesFailures {
             fields.append(("sharesFailedRequests", .boolean(true)))
         }
         if !isCutShort { fields += Self.overlaps(of: outage, report.judgement.course) }
@@ -217,7 +219,7 @@ enum VerdictJSON {
         )
     }
 
-    /// The fields of a fault whose outages have more than one possible cause.
+    /// The fields of a fault whose outages overlap other steps.
     private static func overlaps(of row: FaultOutage, _ course: RunCourse) -> [(String, JSONText)] {
         func ids(_ outage: Outage?) -> JSONText? {
             guard let others = outage?.otherFaults, !others.isEmpty else { return nil }

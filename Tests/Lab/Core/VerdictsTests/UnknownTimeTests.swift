@@ -501,7 +501,7 @@ import Verdicts
         run.leads("n3", 4, at: 9_000)
         #expect(run.course.elections.map(\.interimClaims) == [1])
         var samples = TimeSamples(of: run.course)
-        samples.elections += (0..<shortElections).map { _ in PercentileLimit.Wait(1) }
+        samples.elections += (0..<shortElections).map { _ in TimeSample(1) }
         let limit = try #require(
             PercentileLimit(name: "newLeaderWithin.p50", limit: 2_500 * Self.millisecond)
         )
@@ -510,7 +510,7 @@ import Verdicts
 
     @Test func `short doubts do not make up for a long time without a leader`() throws {
         let second = 1_000 * Self.millisecond
-        let doubt = PercentileLimit.Wait(second, uncertainty: second).withoutElection
+        let doubt = TimeSample(second, uncertainty: second).withoutElection
         let samples = TimeSamples(elections: [doubt, doubt, .init(5 * second).withoutElection])
         let limit = try #require(PercentileLimit(name: "newLeaderWithin.p50", limit: 2 * second))
         #expect(limit.result(of: samples).status == .inconclusive)

@@ -107,7 +107,7 @@ import Verdicts
         #expect(report.variants.flatMap(\.expectations).map(\.status) == [.holds, .violated])
         #expect(report.status == .violated)
         #expect(try report.text(as: .junit).contains("tests=\"15\" failures=\"1\" errors=\"1\""))
-        func result(_ waits: PercentileLimit.Wait...) -> ExpectationResult {
+        func result(_ waits: TimeSample...) -> ExpectationResult {
             limit.result(of: TimeSamples(elections: waits))
         }
         #expect(result(.init(1), .init(1, isOver: false)).status == .inconclusive)

@@ -167,14 +167,15 @@ extension ReviewEvidence {
             ("Writes", trials.compactMap(\.outage)), ("Reads", trials.compactMap(\.readOutage)),
         ]
         for (requests, outages) in kinds {
-            let isExceeded = outages.contains { outage in
-                let delay = self.course.timeWaitingForLab(in: outage.time)
-                return outage.gap - delay - outage.uncertainty > timeout
+            // A client's timeout also runs while there is no quorum.
+            let results = outages.map { outage in
+                var bounds = outage.timeline.withoutExclusions.bounds
+                if !outage.isClosed { bounds.most = nil }
+                return bounds.status(under: timeout)
             }
-            if isExceeded {
+            if results.contains(.violated) {
                 draft.exceededLimits.append("\(requests) stop for longer than \(limit).")
-            } else if outages.contains(where: { $0.gap > timeout || ($0.gap > 0 && !$0.isClosed) })
-            {
+            } else if results.contains(.inconclusive) {
                 draft.doubts.append("\(requests) may stop for longer than \(limit).")
             }
         }

@@ -19,7 +19,6 @@ public struct ClockFault: FaultClass, Hashable {
     private var jumpText: String { (self.jump < 0 ? "-" : "+") + SpanText.print(abs(self.jump)) }
 
     var mechanism: FaultMechanism { .clock }
-    var isMild: Bool { true }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

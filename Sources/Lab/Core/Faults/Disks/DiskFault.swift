@@ -41,7 +41,6 @@ public struct DiskFault: FaultClass, Hashable {
     }
 
     var mechanism: FaultMechanism { self.effect == .powerLoss ? .powerLoss : .disk }
-    var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { self.effect == .powerLoss }
     /// Reverting the unsynced changes takes time after the process has died.

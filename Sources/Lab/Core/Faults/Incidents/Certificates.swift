@@ -7,7 +7,6 @@ struct ExpiredCertificate: FaultClass {
     var words: [String] { self.targets.map(\.description) }
     var requirements: [Capability] { [.etcdAPI, .ownCertificates, .ownProcesses, .blockedLinks] }
     var mechanism: FaultMechanism { .certificate }
-    var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { true }

@@ -8,7 +8,6 @@ struct FullQuota: FaultClass {
         [.changes(mustBeScheduled: true), .ownProcesses, .builtInStore]
     }
     var mechanism: FaultMechanism { .quota }
-    var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     /// The writes that fill the database already delay the clients.

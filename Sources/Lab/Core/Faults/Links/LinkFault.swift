@@ -80,7 +80,6 @@ public struct LinkFault: FaultClass, Hashable {
     }
 
     var mechanism: FaultMechanism { .link }
-    var isMild: Bool { !self.effect.blocks && self.effect != .reset }
     var isInstant: Bool { self.effect == .reset }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

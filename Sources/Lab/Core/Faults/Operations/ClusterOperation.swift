@@ -199,7 +199,6 @@ struct OperationFault: FaultClass {
     }
 
     var mechanism: FaultMechanism { .operation }
-    var isMild: Bool { false }
     var isInstant: Bool { true }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { true }

@@ -31,7 +31,6 @@ public struct ProcessFault: FaultClass, Hashable {
 
     var suitsServices: Bool { self.point == nil }
     var mechanism: FaultMechanism { self.point == nil ? .process : .crashPoint }
-    var isMild: Bool { false }
     var isInstant: Bool { self.effect == .restart }
 
     var keepsDown: Bool {

@@ -7,7 +7,6 @@ public struct SlowCPU: FaultClass, Hashable {
 
     var words: [String] { self.targets.map(\.description) + ["\(self.percent)%"] }
     var mechanism: FaultMechanism { .cpu }
-    var isMild: Bool { true }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

@@ -12,7 +12,6 @@ public struct ThreadDelay: FaultClass, Hashable {
     }
     var requirements: [Capability] { self.point.requirements }
     var mechanism: FaultMechanism { .thread }
-    var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

@@ -4,8 +4,15 @@ protocol LeaderEvidence {
     static var resolution: Int64 { get }
     /// The times with a leader, ascending.
     var spans: [LeaderSpan] { get }
-    /// The times in which the lack of a leader may explain requests that wait, ascending.
-    var impairments: [Range<Int64>] { get }
     /// Every time without a leader after the first one was seen, ascending.
-    func vacancies(under majority: MajorityTime) -> [Election]
+    var vacancies: [Vacancy] { get }
+}
+
+/// A time without a leader, before it has its part of the timeline.
+struct Vacancy {
+    var election: Election
+    /// The earliest time at which the leader can have been lost.
+    var start: Int64
+    /// The parts in which a member may have led, ascending.
+    var claimed: [Range<Int64>] = []
 }

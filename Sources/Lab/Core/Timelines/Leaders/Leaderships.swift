@@ -31,8 +31,6 @@ package struct Leaderships: LeaderEvidence {
     private static let defaultPatience: Int64 = 2_000_000_000
 
     private(set) var spans: [LeaderSpan] = []
-    /// With terms, the vacancies cover all of them.
-    let impairments: [Range<Int64>] = []
 
     private let timeline: RunTimeline
     private let states: ClusterStates
@@ -106,7 +104,7 @@ package struct Leaderships: LeaderEvidence {
         }
     }
 
-    func vacancies(under majority: MajorityTime) -> [Election] {
+    var vacancies: [Vacancy] {
         self.spans.indices.compactMap { index in
             let (old, new) = (self.spans[index], self.spans[(index + 1)...].first)
             let time = old.time.upperBound..<(new?.time.lowerBound ?? self.end)
@@ -120,7 +118,7 @@ package struct Leaderships: LeaderEvidence {
                 && !self.timeline.dies(old.member, in: old.time.lowerBound..<time.upperBound + 1)
             let reusesTerm =
                 !isSameTerm && new?.epoch == old.epoch && 0 < lastTerm && lastTerm <= old.term
-            return Election(
+            let election = Election(
                 oldLeader: old.member,
                 newLeader: new?.member,
                 term: new?.term,
@@ -128,10 +126,14 @@ package struct Leaderships: LeaderEvidence {
                 reusesTerm: reusesTerm,
                 newTerms: reusesTerm ? 1 : max(0, lastTerm &- old.term),
                 time: time,
-                counted: majority.pieces(of: time),
-                isCutShort: majority.touchesRestore(time),
                 error: Self.resolution
             )
+            // An exit, a freeze or a cut dates the loss exactly, and a poll does not.
+            let isPolled = self.states.state(at: time.lowerBound).cluster.reachesMajority(
+                old.member
+            )
+            let earliest = time.lowerBound - (isPolled ? LeaderTracker.pollInterval : 0)
+            return Vacancy(election: election, start: max(old.time.lowerBound, earliest))
         }
     }
 

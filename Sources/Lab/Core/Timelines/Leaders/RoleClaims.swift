@@ -14,14 +14,13 @@ struct RoleClaims: LeaderEvidence {
     private static let usualLag = 2 * RoleTracker.pollInterval
 
     private(set) var spans: [LeaderSpan] = []
-    private(set) var impairments: [Range<Int64>] = []
 
     private let states: ClusterStates
     private let requests: LoadRequests
     private let end: Int64
     private let reportedTerms: ReportedTerms
     private let staleClaims: StaleClaims
-    private let writes: Acknowledgements
+    private let outages: [OutageSearch.Gap]
     /// The acknowledged writes, each from its call to its response, in order of their calls.
     private let served: [Range<Int64>]
     /// The lag of each `leader` event, by its time.
@@ -35,7 +34,7 @@ struct RoleClaims: LeaderEvidence {
         _ timeline: RunTimeline,
         _ states: ClusterStates,
         requests: LoadRequests,
-        majority: MajorityTime,
+        writes: OutageSearch,
         until end: Int64
     ) {
         let history = requests.history
@@ -44,8 +43,7 @@ struct RoleClaims: LeaderEvidence {
         self.end = end
         self.reportedTerms = timeline.terms
         self.staleClaims = StaleClaims(in: history, states)
-        self.writes = OutageSearch(for: .write, in: requests, majority: majority)
-            .acknowledgements(vacancies: [])
+        self.outages = writes.gaps.filter(\.isOutage)
         self.served = requests.sent.filter { history.acknowledges($0, as: .write) }
             .map(requests.wait)
         let events = history.events(of: LeaderEvent.self)
@@ -71,19 +69,18 @@ struct RoleClaims: LeaderEvidence {
                 // An exit or a freeze dates the end of a claim exactly.
                 let endsWithPoll = states.state(at: time.upperBound).isAwake(report.member)
                 let lastPoll = endsWithPoll ? [self.poll(before: report.time.upperBound)] : []
-                let impaired = self.impairedTimes(of: span)
+                let successor = reports[(index + 1)...].first?.member
+                let isReplaced = endsWithPoll && successor != nil && successor != report.member
+                let impaired = self.impairedTimes(of: span, isReplaced: isReplaced)
                 let doubts = self.failures(of: span) + self.contestedTimes(of: span)
                 span.unknown = (impaired + doubts + lastPoll).merged.parts(of: time)
-                self.impairments += impaired
                 self.spans.append(span)
             }
         }
         self.claimed = self.claimed.merged
-        let unclaimed = self.spans.map(\.time).gaps(in: (starts.first ?? end)..<end)
-        self.impairments = (self.impairments + unclaimed).merged
     }
 
-    func vacancies(under majority: MajorityTime) -> [Election] {
+    var vacancies: [Vacancy] {
         let leaders = self.knownLeaders
         return leaders.indices.compactMap { index in
             let old = leaders[index]
@@ -92,7 +89,7 @@ struct RoleClaims: LeaderEvidence {
             let time = self.loss(of: old, before: stop)..<stop
             guard new != nil || !time.isEmpty else { return nil }
             let isSameTerm = self.continues(old, as: new)
-            return Election(
+            let election = Election(
                 oldLeader: old.member,
                 newLeader: new?.member,
                 term: new?.term,
@@ -101,12 +98,14 @@ struct RoleClaims: LeaderEvidence {
                 newTerms: isSameTerm
                     ? 0 : self.reportedTerms.count(from: old.term, to: (new ?? old).term),
                 time: time,
-                counted: majority.pieces(of: time),
-                isCutShort: majority.touchesRestore(time),
-                unknown: self.unknownParts(of: time),
                 interimClaims: self.terms(in: time).subtracting([old.term, (new ?? old).term])
                     .count,
                 error: Self.resolution
+            )
+            return Vacancy(
+                election: election,
+                start: time.lowerBound,
+                claimed: self.unknownParts(of: time)
             )
         }
     }
@@ -116,7 +115,7 @@ struct RoleClaims: LeaderEvidence {
     /// A member whose role command failed may have led, and ended the election unseen.
     private func unknownParts(of vacancy: Range<Int64>) -> [Range<Int64>] {
         let unseen = self.claimed.gaps(in: vacancy).compactMap { gap -> Range<Int64>? in
-            let outage = self.writes.outages.overlapping(gap).first {
+            let outage = self.outages.overlapping(gap).first {
                 $0.isClosed && $0.time.upperBound > gap.lowerBound + Self.resolution
             }
             guard let end = outage?.time.upperBound, end + Self.resolution < gap.upperBound
@@ -176,7 +175,7 @@ struct RoleClaims: LeaderEvidence {
     /// The first evidence of a claim: its poll, or the end of a write outage since the poll before.
     private func start(of report: LeaderSpan, after previous: LeaderSpan?) -> Int64 {
         let poll = self.poll(before: report.time.lowerBound)
-        guard let previous, let outage = self.writes.outages.overlapping(poll).last, outage.isClosed
+        guard let previous, let outage = self.outages.overlapping(poll).last, outage.isClosed
         else { return poll.upperBound }
         return max(previous.time.lowerBound, min(outage.time.upperBound, poll.upperBound))
     }
@@ -190,8 +189,13 @@ struct RoleClaims: LeaderEvidence {
         self.states.periods(within: time) { $0.isAwake(member) }
     }
 
-    private func impairedTimes(of claim: LeaderSpan) -> [Range<Int64>] {
-        let cutOff = self.states.periods(within: claim.time) { $0.isInMinority(claim.member) }
+    private func impairedTimes(of claim: LeaderSpan, isReplaced: Bool) -> [Range<Int64>] {
+        var cutOff = self.states.periods(within: claim.time) { $0.isInMinority(claim.member) }
+        // A claimant that reaches just half of the members was on the wrong side if it is replaced then.
+        let tied = self.states.periods(within: claim.time) { $0.lacksMajority(claim.member) }
+        if isReplaced, let last = tied.last, last.upperBound == claim.time.upperBound {
+            cutOff.append(last)
+        }
         // Only a write shows that a system can do without its disk or without most of its members.
         let unproven = self.states.periods(within: claim.time) {
             var cluster = $0.working
@@ -205,7 +209,7 @@ struct RoleClaims: LeaderEvidence {
     /// The write outages in which a write that could reach the claimant failed or hung.
     private func failures(of claim: LeaderSpan) -> [Range<Int64>] {
         let sent = self.requests.sent
-        return self.writes.outages.overlapping(claim.time).map(\.time).filter { outage in
+        return self.outages.overlapping(claim.time).map(\.time).filter { outage in
             let calls = ((outage.lowerBound - Self.resolution)..<outage.upperBound).clamped(
                 to: claim.time
             )
@@ -245,7 +249,15 @@ extension ClusterStates.State {
 
     /// Whether cut links leave a member with fewer than half of the running voters, itself included.
     fileprivate func isInMinority(_ member: String) -> Bool {
-        let awake = self.cluster.awake
-        return 2 * awake.count { self.cluster.hear(member, $0) } < awake.count
+        2 * self.reach(of: member) < self.cluster.awake.count
+    }
+
+    /// The same with at most half.
+    fileprivate func lacksMajority(_ member: String) -> Bool {
+        2 * self.reach(of: member) <= self.cluster.awake.count
+    }
+
+    private func reach(of member: String) -> Int {
+        self.cluster.awake.count { self.cluster.hear(member, $0) }
     }
 }

@@ -1,15 +1,66 @@
 package import Histories
 
-/// The acknowledgements of one class of operation during the load, and the outages between them.
+/// The service of one class of operation during the load.
 package struct Acknowledgements: Sendable {
     /// The times of the acknowledgements, ascending.
     package let moments: [Int64]
     /// From the first request of this class to the end of the load; empty without a request.
     package let load: Range<Int64>
-    /// Ascending.
-    package internal(set) var outages: [Outage]
-    /// The longest time without an acknowledgement that is part of no outage; nil without a request.
-    package let resolution: Int64?
+    package let timeline: Timeline
+    /// The time for which a member must be tried in vain before a gap is an outage.
+    let floor: Int64
+    /// The gaps above the floor, ascending; lists and percentiles have only these.
+    package internal(set) var outages: [Outage] = []
+    /// The other gaps that have a lower bound above zero, ascending.
+    package internal(set) var ordinaryGaps: [Outage] = []
+    /// The upper bound of the gaps that are no outage; nil without a request.
+    package private(set) var resolution: Int64?
+
+    init(of wanted: OperationClass, in requests: LoadRequests, _ circumstances: Circumstances) {
+        let search = OutageSearch(for: wanted, in: requests, majority: circumstances.majority)
+        self.init(search, of: wanted, in: requests, circumstances)
+    }
+
+    init(
+        _ search: OutageSearch,
+        of wanted: OperationClass,
+        in requests: LoadRequests,
+        _ circumstances: Circumstances
+    ) {
+        let gaps = PartialOutages(of: wanted, in: requests).added(
+            to: search.gaps,
+            during: search.load
+        )
+        // A partial outage can end after the acknowledgement with which the next gap begins.
+        let times = zip(gaps, [Int64.min] + gaps.map(\.time.upperBound)).map { gap, previousEnd in
+            max(gap.start, previousEnd)..<gap.time.upperBound
+        }
+        self.moments = search.moments
+        self.load = search.load
+        self.floor = search.floor
+        self.timeline = circumstances.timeline(
+            notServed: times,
+            unknown: gaps.flatMap(\.unknown),
+            needsQuorum: wanted != .serializableRead
+        )
+        var resolution = search.shortGapMax
+        for (gap, time) in zip(gaps, times) {
+            var outage = Outage(time: gap.time, timeline: self.timeline.part(during: time))
+            guard gap.isOutage else {
+                resolution = max(resolution, outage.bounds.most ?? 0)
+                if outage.bounds.least > 0 { self.ordinaryGaps.append(outage) }
+                continue
+            }
+            outage.isClosed = gap.isClosed
+            // A gap that was still ordinary at the final heal did not need it.
+            let heal = circumstances.finalHeal.flatMap {
+                $0 > gap.time.lowerBound + search.floor ? $0 : nil
+            }
+            outage.isOver = outage.endsByItself(finalHeal: heal)
+            self.outages.append(outage)
+        }
+        self.resolution = search.load.isEmpty ? nil : resolution
+    }
 
     /// The longest outage that overlaps a period; empty if there is none, and nil without load.
     package func longestOutage(during time: Range<Int64>) -> Outage? {

@@ -1,11 +1,11 @@
 import Histories
 
-/// The failed requests of an application that has all endpoints, and uses them as etcd's Go client does.
+/// An estimate of the failed requests of an application that has all endpoints, and uses them as etcd's Go client does.
 ///
 /// That client sends to the members in turn. It skips a member whose connection is down, but not one that
 /// hangs. If all connections are down, a request waits for one until its timeout. After the server's own
 /// timeout, it sends a read to the next member, and also a write that was never proposed.
-/// If the lab does not know the client's retries, every failure counts, whatever its text.
+/// If the lab does not know the client's retries, every failure of the workload counts, whatever its text.
 struct ApplicationView {
     private enum Result { case served, failed, skipped }
 
@@ -17,17 +17,26 @@ struct ApplicationView {
         var time: Range<Int64>
         /// The share of the requests that fail, from 0 to 1.
         var share: Double
+        /// The share for a client that never tries another member.
+        var shareMax = 1.0
     }
 
     /// The canary's writes and its reads, which count equally, or all of the workload's requests.
     private let streams: [[Slice]]
     /// The times of the requests that it rests on, ascending.
     private let calls: [Int64]
+    /// Whether `count` has a model of a client in it.
+    private let isEstimate: Bool
 
-    /// Takes the canary's requests, or in a run without a canary the workload's.
+    /// Takes the canary's requests on etcd's API, and otherwise the workload's.
+    ///
+    /// The canary of a system has one key, which says nothing about the shards that hold the others.
     init(_ requests: LoadRequests) {
-        let canary = requests.sent.filter(\.isCanary)
-        let operations = canary.isEmpty ? requests.sent : canary
+        let workload = requests.sent.filter { !$0.isCanary }
+        let usesCanary = requests.history.subject.hasRevisions || workload.isEmpty
+        let canary = usesCanary ? requests.sent.filter(\.isCanary) : []
+        self.isEstimate = requests.hasEtcdRetries && !requests.isBalanced
+        let operations = canary.isEmpty ? workload : canary
         self.calls = operations.map(\.call)
         var changes = [[Change]](repeating: [], count: canary.isEmpty ? 1 : 2)
         let reads = canary.filter { requests.history.acknowledges($0, as: .read) }.map(\.ret)
@@ -56,12 +65,14 @@ struct ApplicationView {
                 }
             }
         }
+        let answers = operations.filter { $0.outcome == .ok && !$0.isSerializable }.map(\.ret)
+            .sorted()
         self.streams = changes.filter { !$0.isEmpty }.map {
-            Self.slices(of: $0, timeout: requests.timeout)
+            Self.slices(of: $0, answers: answers, timeout: requests.timeout)
         }
     }
 
-    private static func slices(of changes: [Change], timeout: Int64) -> [Slice] {
+    private static func slices(of changes: [Change], answers: [Int64], timeout: Int64) -> [Slice] {
         // Backwards, because a request without a connection shares the result of the next that has one.
         let changes = changes.sorted { $0.time > $1.time }
         var slices: [Slice] = []
@@ -73,10 +84,18 @@ struct ApplicationView {
             let (served, failed) = (members[.served] ?? 0, members[.failed] ?? 0)
             guard !time.isEmpty else { continue }
             if served + failed > 0 {
-                next = Slice(time: time, share: Double(failed) / Double(served + failed))
+                let all = served + failed + members[.skipped, default: 0]
+                next = Slice(
+                    time: time,
+                    share: Double(failed) / Double(served + failed),
+                    shareMax: 1 - Double(served) / Double(all)
+                )
                 slices.append(next)
             } else if members[.skipped, default: 0] > 0 {
-                let inTime = time.clamped(to: (next.time.lowerBound - timeout)..<Int64.max)
+                // It waits for the connection, and then as long as the first request on that connection.
+                let connected = next.time.lowerBound
+                let answer = answers[answers.countInFront { $0 < connected }...].first
+                let inTime = time.clamped(to: ((answer ?? connected) - timeout)..<Int64.max)
                 let late = time.lowerBound..<min(inTime.lowerBound, time.upperBound)
                 slices += [
                     Slice(time: inTime, share: next.share), Slice(time: late, share: 1),
@@ -87,25 +106,30 @@ struct ApplicationView {
         return slices.reversed()
     }
 
-    /// The requests of some periods.
+    /// The requests of a period.
     ///
     /// Their number is that of the lab's requests, and the failures are in proportion.
-    func count(in periods: [Range<Int64>]) -> RequestCount {
-        var (time, failedTime) = (Int64(0), Int64(0))
+    func count(in period: Range<Int64>) -> RequestCount {
+        var time: Int64 = 0
+        var failed = (least: Int64(0), likely: Int64(0), most: Int64(0))
         for slices in self.streams {
-            for period in periods {
-                let first = slices.countInFront { $0.time.upperBound <= period.lowerBound }
-                for slice in slices[first...] {
-                    guard slice.time.lowerBound < period.upperBound else { break }
-                    let length = Int64(slice.time.clamped(to: period).count / self.streams.count)
-                    time += length
-                    failedTime += Int64(slice.share * Double(length))
-                }
+            let first = slices.countInFront { $0.time.upperBound <= period.lowerBound }
+            for slice in slices[first...] {
+                guard slice.time.lowerBound < period.upperBound else { break }
+                let length = Int64(slice.time.clamped(to: period).count / self.streams.count)
+                time += length
+                // The best client fails only if no member serves.
+                if slice.share == 1 { failed.least += length }
+                failed.likely += Int64(slice.share * Double(length))
+                failed.most += Int64(max(slice.share, slice.shareMax) * Double(length))
             }
         }
-        let requests = periods.map(self.calls.count(in:)).reduce(0, +)
-        var count = RequestCount(requests: requests, time: time, failedTime: failedTime)
+        let requests = self.calls.count(in: period)
+        var count = RequestCount(requests: requests, time: time, failedTime: failed.likely)
         count.failed = Int((count.share * Double(requests)).rounded(.up))
+        if self.isEstimate {
+            (count.failedTimeMin, count.failedTimeMax) = (failed.least, failed.most)
+        }
         return count
     }
 

@@ -12,6 +12,9 @@ package struct RequestCount: Sendable, Hashable, Codable {
     package var failedTime: Int64?
     /// The longest delay of the lab, if that may have caused the failures, in nanoseconds.
     package var harnessDelay: Int64?
+    /// For an estimate, the least and the most that `failedTime` can be, whatever the application's retries.
+    package var failedTimeMin: Int64?
+    package var failedTimeMax: Int64?
 
     /// Whether `share` says nothing about the cluster.
     package var isUnknown: Bool { self.harnessDelay != nil }
@@ -37,7 +40,21 @@ package struct RequestCount: Sendable, Hashable, Codable {
         if self.requests == 0 { return "-" }
         if self.failed == 0 { return "0%" }
         if self.isUnknown { return "an unknown share" }
-        return self.share < 0.001 ? "under 0.1%" : "\(Figures.fixed(self.share * 100, 1))%"
+        return Self.text(ofShare: max(self.share, .leastNonzeroMagnitude))
+    }
+
+    /// The bounds of an estimate, as `3.1% to 31.5%`; nil for a count, and if they round alike.
+    package var rangeText: String? {
+        guard let least = self.failedTimeMin, let most = self.failedTimeMax, let time = self.time,
+            time > 0, !self.isUnknown
+        else { return nil }
+        let texts = [least, most].map { Self.text(ofShare: Double($0) / Double(time)) }
+        return texts[0] == texts[1] ? nil : texts.joined(separator: " to ")
+    }
+
+    package static func text(ofShare share: Double) -> String {
+        if share == 0 { return "0%" }
+        return share < 0.001 ? "under 0.1%" : "\(Figures.fixed(share * 100, 1))%"
     }
 }
 
@@ -108,9 +125,7 @@ struct RequestIndex {
         }
     }
 
-    /// The application's share leaves out the times in `others`, which belong to other faults.
-    func failures(calledIn time: Range<Int64>, less others: [Range<Int64>] = []) -> FailedRequests {
-        let counts = self.counts(calledIn: time, less: others)
+    func failures(calledIn time: Range<Int64>) -> FailedRequests {
         let delays = self.delays.filter {
             $0.time > time.lowerBound && $0.start &- self.timeout < min(time.upperBound, self.end)
         }
@@ -120,26 +135,25 @@ struct RequestIndex {
             return count
         }
         return FailedRequests(
-            members: counts.members.mapValues(marked),
-            application: marked(counts.application)
+            members: self.counts(calledIn: time).mapValues(marked),
+            application: marked(self.application.count(in: time.clamped(to: Int64.min..<self.end)))
         )
     }
 
-    private func counts(calledIn time: Range<Int64>, less others: [Range<Int64>]) -> FailedRequests
-    {
-        FailedRequests(
-            members: self.calls.mapValues {
-                RequestCount(
-                    requests: $0.all.times.count(in: time),
-                    failed: $0.failed.times.count(in: time),
-                    time: $0.all.weight(in: time),
-                    failedTime: $0.failed.weight(in: time)
-                )
-            },
-            application: self.application.count(
-                in: others.gaps(in: time.clamped(to: Int64.min..<self.end))
+    /// The workload's requests of a period.
+    func total(calledIn time: Range<Int64>) -> RequestCount {
+        self.counts(calledIn: time).values.sum
+    }
+
+    private func counts(calledIn time: Range<Int64>) -> [String: RequestCount] {
+        self.calls.mapValues {
+            RequestCount(
+                requests: $0.all.times.count(in: time),
+                failed: $0.failed.times.count(in: time),
+                time: $0.all.weight(in: time),
+                failedTime: $0.failed.weight(in: time)
             )
-        )
+        }
     }
 }
 

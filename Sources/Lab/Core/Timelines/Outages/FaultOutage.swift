@@ -1,7 +1,7 @@
 import Faults
 package import Histories
 
-/// What one fault cost: a row of the outage table.
+/// A row of the outage table: the part of the timelines from a step's start to its recovery.
 package struct FaultOutage: Sendable, Hashable {
     package enum Leadership: Sendable, Hashable {
         /// The fault did not affect the leader, or it is a restore, which replaces the whole cluster.
@@ -33,7 +33,7 @@ package struct FaultOutage: Sendable, Hashable {
 
     /// The fault's position in `RunCourse.faults`.
     package var fault: Int
-    /// The time it is held responsible for: `FaultRecord.window`, or the effect of a failed operation.
+    /// The time in which it was active: `FaultRecord.window`, or the effect of a failed operation.
     package var window: Range<Int64>
     /// The time of `failedRequests`: from the request of the fault until the service is back, or the next fault.
     package var disruption: Range<Int64>
@@ -41,15 +41,15 @@ package struct FaultOutage: Sendable, Hashable {
     package var leadership: Leadership
     /// Whether the leader was among its targets; a fault on a follower can cause an election too.
     package var hasHitLeader = false
-    /// The election of another fault that replaced the leader which this one hit.
+    /// The election of another row that replaced the leader which this one hit.
     package var sharedElection: Election?
     /// Its longest election, or else the longest time without a leader after which the same one returned.
     package var vacancy: Election?
-    /// The longest write outage that is attributed to it; empty if there is none, and nil without load.
+    /// The longest write outage that counts in this row; empty if there is none, and nil without load.
     package var writeOutage: Outage?
     /// The same for linearizable reads.
     package var readOutage: Outage?
-    /// The longest write outage with another cause that it may have prolonged, without the time before it.
+    /// The longest write outage of another row that overlaps it, without the time before it.
     package var overlappingWriteOutage: Outage?
     /// The same for linearizable reads.
     package var overlappingReadOutage: Outage?
@@ -63,11 +63,10 @@ package struct FaultOutage: Sendable, Hashable {
     ///
     /// In the row of a restore, only a later restore counts.
     package var areOutagesCutShort = false
-    /// The time from the fault's end until the cluster was itself again.
-    ///
-    /// That is when any write outage is over and every member that was hit has answered a later request.
-    /// Nil when it was not seen before the requests ended or the next fault came, or the fault never ended.
+    /// The length of its `Recovery`; nil if that was not seen, or another step is a part of it.
     package var recovery: Int64?
+    /// The figure that a limit applies to; nil if the step needs no recovery, or outlasted the load.
+    package var recoveryBounds: Bounds?
     /// False for a fault that did not take effect and disrupted nothing, which has no `recovery`.
     package var needsRecovery = true
     /// The time from the fault's end until the last member that it affected had caught up.
@@ -86,10 +85,11 @@ package struct FaultOutage: Sendable, Hashable {
     package var failedRequests: FailedRequests
     /// Those sent more than 5 s after it took effect; nil if it ended earlier.
     package var lateFailedRequests: FailedRequests?
-    /// Whether another fault was in effect too, and may have failed some of these requests.
-    package var sharesFailures = false
-    /// Whether the members' counts include failures that the application's share leaves to another fault.
-    package var includesOtherFailures = false
+    /// The positions of the other steps that were active during `disruption`.
+    package var otherFaults: [Int]
+
+    /// Whether another step may have failed some of its requests.
+    package var sharesFailures: Bool { !self.otherFaults.isEmpty }
 
     /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
     package var isElectionCutShort: Bool { self.vacancy?.isCutShort ?? false }

@@ -77,6 +77,12 @@ struct LoadRequests: Sendable {
         return spans.filter { $0.state != .down && $0.state != .paused }.map(\.time).merged
     }
 
+    /// Whether the workload sent a request to one of these.
+    func goes(toAnyOf names: [String]) -> Bool {
+        let routes = names.compactMap(self.history.members.firstIndex).map { Int16($0) }
+        return !routes.isEmpty && self.sent.contains { !$0.isCanary && routes.contains($0.member) }
+    }
+
     /// Whether a request timed out, or got an error other than an answer.
     func hasFailed(_ operation: Operation) -> Bool {
         operation.outcome != .ok && !self.expectedErrors.answers(operation)

@@ -2,130 +2,132 @@ import Faults
 package import Histories
 import LabEvents
 
-/// Lists the figures of a run by fault.
-final class OutageTable {
-    private struct Overlap {
-        /// The times whose failed requests belong to another fault.
-        var lost: [Range<Int64>] = []
-        /// Whether another fault may have failed some of the rest.
-        var isShared = false
-    }
+/// Lists the figures of a run by step.
+struct OutageTable {
+    /// The time after which a load balancer should have noticed a fault.
+    private static let earlyFailures: Int64 = 5_000_000_000
 
     private let course: RunCourse
     private let requests: RequestIndex
-    /// When the faults took effect, ascending.
-    private let starts: [Int64]
+    private let active: ActiveSteps
+    private let elections: [Int?: [Election]]
+    private let writes: [Int?: [Outage]]
+    private let reads: [Int?: [Outage]]
     /// The workload's operations that were not acknowledged, in order of their calls.
     private let unacknowledged: [Operation]
-    /// The members whose recovery only a write shows, because their reads may be local.
-    private let writers: Set<String>
-    private let removals: [EndpointRemoval]
 
     private var history: History { self.course.history }
     private var timeline: RunTimeline { self.course.timeline }
-    private var end: Int64 { self.course.duration }
 
-    private static func newTerms(in elections: [Election]) -> Int64? {
-        let counts = elections.compactMap(\.newTerms)
-        return counts.count == elections.count ? counts.reduce(0, &+) : nil
-    }
-
-    init(of course: RunCourse, _ requests: RequestIndex) {
+    init(of course: RunCourse, _ requests: RequestIndex, _ active: ActiveSteps) {
         self.course = course
         self.requests = requests
-        self.removals = EndpointRemoval.all(in: course.history)
-        self.writers =
-            course.history.hasEtcdAPI ? [] : course.history.membersServingTogether(.write)
-        self.starts = course.faults.map { $0.window(until: course.duration).lowerBound }.sorted()
+        self.active = active
+        self.elections = Dictionary(grouping: course.vacancies, by: \.fault)
+        self.writes = Dictionary(grouping: course.writes.outages, by: \.fault)
+        self.reads = Dictionary(grouping: course.reads.outages, by: \.fault)
         self.unacknowledged = course.history.operations.filter {
             $0.outcome != .ok && !$0.isCanary && !course.history.isInterimRead($0)
         }
     }
 
-    /// One row for each fault, in their order.
-    func rows() -> [FaultOutage] {
-        let course = self.course
-        let elections = Dictionary(grouping: course.vacancies, by: \.fault)
-        let writes = self.outagesByFault(in: course.writes)
-        let reads = self.outagesByFault(in: course.reads)
-        let overlaps = self.overlaps(outages: writes)
-        return course.faults.enumerated().map { index, fault in
-            var row = self.row(
-                of: index,
-                elections: elections[index] ?? [],
-                outages: writes[index] ?? [],
-                others: overlaps[index].lost.merged
-            )
-            let hasOutage = elections[index] != nil || writes[index] != nil || reads[index] != nil
-            row.needsRecovery =
-                fault.outcome != .ineffective || hasOutage || self.hasDisrupted(row, by: fault)
-            if !row.needsRecovery { row.recovery = nil }
-            row.sharesFailures = overlaps[index].isShared
-            row.includesOtherFailures = overlaps[index].lost.merged.parts(of: row.disruption)
-                .contains {
-                    self.requests.failures(calledIn: $0).total.failed > 0
-                }
-            let window = row.window
-            switch row.leadership {
-            case .notHit: break
-            case .kept(let member):
-                row.hasHitLeader = true
-                row.sharedElection = course.elections.overlapping(window).first {
-                    $0.oldLeader == member
-                }
-            case .changed, .lost:
-                row.hasHitLeader =
-                    fault.isLeaderTransfer
-                    || elections[index, default: []].contains { fault.hit.contains($0.oldLeader) }
+    func row(of position: Int, recovery: Recovery?, catchUp: Int64?) -> FaultOutage {
+        let fault = self.course.faults[position]
+        let window = self.course.steps.window(of: position)
+        let elections = self.elections[position] ?? []
+        let worst =
+            elections.first { $0.newLeader == nil }
+            ?? elections.max {
+                ($0.isSameTerm ? 0 : 1, $0.length) < ($1.isSameTerm ? 0 : 1, $1.length)
             }
-            func longest(_ own: [Outage]?, _ answers: Acknowledgements) -> Outage? {
-                let start = fault.isRestore ? window.upperBound : .min
-                // No client saw the cluster after a restore that outlasted the load.
-                guard start < answers.load.upperBound else { return nil }
-                let parts = own?.map {
-                    fault.isRestore ? course.part(of: $0, afterRestore: index) : $0
-                }
-                return parts?.longest ?? answers.noOutage(during: window)
+        let newTerms = elections.compactMap(\.newTerms)
+        let disruption = self.disruption(of: position, recovery: recovery)
+        let late = window.lowerBound + Self.earlyFailures
+        var row = FaultOutage(
+            fault: position,
+            window: window,
+            disruption: disruption,
+            leadership: self.leadership(under: fault, during: window, worst),
+            vacancy: worst,
+            catchUp: catchUp,
+            needsCatchUp: self.course.catchUps.isNeeded(after: fault, window: window),
+            termsBurnt: newTerms.count == elections.count ? newTerms.reduce(0, &+) : nil,
+            errors: self.errors(within: window.lowerBound..<disruption.upperBound),
+            failedRequests: self.requests.failures(calledIn: disruption),
+            lateFailedRequests: late < window.upperBound
+                ? self.requests.failures(calledIn: late..<window.upperBound) : nil,
+            otherFaults: self.active.all(during: disruption).filter { $0 != position }
+        )
+        let hasOutage =
+            !elections.isEmpty || self.writes[position] != nil || self.reads[position] != nil
+        row.needsRecovery =
+            fault.outcome != .ineffective || hasOutage || self.hasDisrupted(row, by: fault)
+        if let recovery, row.needsRecovery {
+            row.recovery = recovery.isMeasured ? Int64(recovery.time.count) : nil
+            row.recoveryBounds = recovery.bounds
+        }
+        self.addHitLeader(to: &row, elections: elections)
+        if fault.isRestore { self.addDowntimes(to: &row) } else { self.addOutages(to: &row) }
+        return row
+    }
+
+    private func addHitLeader(to row: inout FaultOutage, elections: [Election]) {
+        let fault = self.course.faults[row.fault]
+        switch row.leadership {
+        case .notHit: break
+        case .kept(let member):
+            row.hasHitLeader = true
+            row.sharedElection = self.course.elections.overlapping(row.window).first {
+                $0.oldLeader == member
             }
-            row.writeOutage = longest(writes[index], course.writes)
-            row.readOutage = longest(reads[index], course.reads)
-            let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(window) }
-            let own = [row.writeOutage, row.readOutage].compactMap(\.self)
-            if fault.isRestore {
-                let downtimes = overlapping.map { $0.max { $0.gap < $1.gap } }
-                (row.writeDowntime, row.readDowntime) = (downtimes[0], downtimes[1])
-                // Of two restores in one outage, only the last shows when the service resumes.
-                row.areOutagesCutShort = (own + overlapping.joined()).flatMap(\.otherFaults)
-                    .contains { $0 > index && course.faults[$0].isRestore }
-            } else {
-                row.overlappingWriteOutage = self.overlappingOutage(of: index, in: course.writes)
-                row.overlappingReadOutage = self.overlappingOutage(of: index, in: course.reads)
-                // No history shows how long the cluster would have taken without the restore.
-                let outages = own.filter { $0.gap > 0 } + overlapping.compactMap(\.last)
-                row.areOutagesCutShort = ([window] + outages.map(\.time))
-                    .contains(where: course.majority.touchesRestore)
-            }
-            return row
+        case .changed, .lost:
+            row.hasHitLeader =
+                fault.isLeaderTransfer || elections.contains { fault.hit.contains($0.oldLeader) }
         }
     }
 
-    /// A restore also answers for the rest of an outage that began before it.
-    private func outagesByFault(in answers: Acknowledgements) -> [Int?: [Outage]] {
-        var outages = Dictionary(grouping: answers.outages, by: \.fault)
-        for (index, fault) in self.course.faults.enumerated() where fault.isRestore {
-            for outage in answers.outages.overlapping(self.window(of: index))
-            where outage.fault != index {
-                outages[index, default: []].append(outage)
-            }
+    private func addOutages(to row: inout FaultOutage) {
+        let (course, position, window) = (self.course, row.fault, row.window)
+        func overlapping(in answers: Acknowledgements) -> Outage? {
+            let time = course.steps.effects[position]
+            return answers.outages.overlapping(time).filter { $0.otherFaults.contains(position) }
+                .map { $0.suffix(from: time.lowerBound) }.max { $0.gap < $1.gap }
         }
-        return outages
+        row.writeOutage = self.writes[position]?.longest ?? course.writes.noOutage(during: window)
+        row.readOutage = self.reads[position]?.longest ?? course.reads.noOutage(during: window)
+        row.overlappingWriteOutage = overlapping(in: course.writes)
+        row.overlappingReadOutage = overlapping(in: course.reads)
+        // No history shows how long the cluster would have taken without the restore.
+        let own = [row.writeOutage, row.readOutage].compactMap(\.self).filter { $0.gap > 0 }
+        let last = [course.writes, course.reads].compactMap { $0.outages.overlapping(window).last }
+        row.areOutagesCutShort = ([window] + (own + last).map(\.time)).contains(
+            where: course.majority.touchesRestore
+        )
     }
 
-    /// The longest outage with another cause that a fault may have prolonged, without the time before the fault.
-    private func overlappingOutage(of index: Int, in answers: Acknowledgements) -> Outage? {
-        let time = self.course.effects[index]
-        return answers.outages.overlapping(time).filter { $0.otherFaults.contains(index) }
-            .map { $0.suffix(from: time.lowerBound) }.max { $0.gap < $1.gap }
+    /// A restore has the whole gap that clients saw as its downtime, and the time after its end as its outage.
+    private func addDowntimes(to row: inout FaultOutage) {
+        let (course, position, window) = (self.course, row.fault, row.window)
+        let writes = course.writes.outages.overlapping(window) + self.writes[position, default: []]
+        let reads = course.reads.outages.overlapping(window) + self.reads[position, default: []]
+        func after(_ outages: ArraySlice<Outage>, in answers: Acknowledgements) -> Outage? {
+            // No client saw the cluster after a restore that outlasted the load.
+            guard window.upperBound < answers.load.upperBound else { return nil }
+            let parts = outages.map { outage in
+                var part = outage.suffix(from: window.upperBound)
+                part.fault = position
+                part.otherFaults = self.active.all(during: part.time).filter { $0 != position }
+                return part
+            }
+            return parts.longest ?? answers.noOutage(during: window)
+        }
+        row.writeOutage = after(writes, in: course.writes)
+        row.readOutage = after(reads, in: course.reads)
+        row.writeDowntime = course.writes.outages.overlapping(window).max { $0.gap < $1.gap }
+        row.readDowntime = course.reads.outages.overlapping(window).max { $0.gap < $1.gap }
+        // Of two restores in one outage, only the last shows when the service resumes.
+        row.areOutagesCutShort = (writes + reads).flatMap(\.otherFaults)
+            .contains { $0 > position && course.faults[$0].isRestore }
     }
 
     /// Whether a request failed during a fault, or one of its members was out of service.
@@ -136,117 +138,21 @@ final class OutageTable {
         return row.failedRequests.total.failed > 0 || !absences.isEmpty
     }
 
-    /// The overlaps of each fault with the others, in their order.
-    ///
-    /// Of two faults that overlap, the more severe one gets the failed requests. Equally severe ones share them.
-    private func overlaps(outages: [Int?: [Outage]]) -> [Overlap] {
-        let faults = self.course.faults
-        var overlaps = faults.map { _ in Overlap() }
-        var active: [(index: Int, time: Range<Int64>)] = []
-        for (index, fault) in faults.enumerated()
-        where !fault.touches(self.course.program.instances) {
-            // A fault also fails the requests that are open when it begins, and those until the recovery.
-            let window = self.window(of: index)
-            let back = self.returnOfService(
-                after: window,
-                recovery: self.recovery(of: fault, before: self.reachEnd(of: window)),
-                outages: outages[index] ?? []
-            )
-            let end = max(fault.requestedStart, back)
-            let time =
-                (fault.requestedStart - History.canaryInterval)..<(end + History.canaryInterval)
-            active.removeAll { $0.time.upperBound <= time.lowerBound }
-            for earlier in active {
-                let other = faults[earlier.index]
-                let isConcurrent = self.window(of: earlier.index).upperBound > fault.requestedStart
-                if fault.fault.isMild, !other.fault.isMild {
-                    overlaps[index].lost.append(earlier.time)
-                } else if isConcurrent, other.fault.isMild == fault.fault.isMild {
-                    overlaps[index].isShared = true
-                    overlaps[earlier.index].isShared = true
-                } else {
-                    overlaps[earlier.index].lost.append(time)
-                }
-            }
-            active.append((index, time))
-        }
-        return overlaps
-    }
-
-    /// A row without its outages.
-    private func row(
-        of index: Int,
-        elections: [Election],
-        outages: [Outage],
-        others: [Range<Int64>]
-    ) -> FaultOutage {
-        let fault = self.course.faults[index]
-        let window = self.window(of: index)
-        let reach = self.reachEnd(of: window)
-        let worst =
-            elections.first { $0.newLeader == nil }
-            ?? elections.max {
-                ($0.isSameTerm ? 0 : 1, $0.length) < ($1.isSameTerm ? 0 : 1, $1.length)
-            }
-        let late = window.lowerBound + 5_000_000_000
-        let recovery = self.recovery(of: fault, before: reach)
-        let back = self.returnOfService(after: window, recovery: recovery, outages: outages)
-        let end = self.endOfFailures(in: window.upperBound..<min(back, reach))
-        let disruption = min(fault.requestedStart, window.lowerBound)..<end
-        return FaultOutage(
-            fault: index,
-            window: window,
-            disruption: disruption,
-            leadership: self.leadership(under: fault, during: window, worst),
-            vacancy: worst,
-            recovery: recovery,
-            catchUp: self.course.catchUps.time(after: fault, reach: reach),
-            needsCatchUp: self.course.catchUps.isNeeded(after: fault, window: window),
-            termsBurnt: Self.newTerms(in: Array(elections)),
-            errors: self.errors(within: window.lowerBound..<disruption.upperBound),
-            failedRequests: self.requests.failures(calledIn: disruption, less: others),
-            lateFailedRequests: late < window.upperBound
-                ? self.requests.failures(calledIn: late..<window.upperBound, less: others) : nil
-        )
-    }
-
-    /// A fault's `window`, except that a failed operation ends when its members run again.
-    private func window(of index: Int) -> Range<Int64> {
-        let fault = self.course.faults[index]
-        return fault.isOperation ? self.course.effects[index] : fault.window(until: self.end)
-    }
-
-    /// The end of a fault's recovery and of its own write outages.
-    ///
-    /// An outage with another cause that outlasts the fault counts too, until the next fault.
-    private func returnOfService(
-        after window: Range<Int64>,
-        recovery: Int64?,
-        outages: [Outage]
-    ) -> Int64 {
-        let healed = window.upperBound
-        let ongoing = self.course.writes.outages.overlapping(healed..<healed + 1).first
-        let resumed = min(ongoing?.time.upperBound ?? healed, self.reachEnd(of: window))
-        return outages.map(\.time.upperBound).reduce(max(healed + (recovery ?? 0), resumed), max)
-    }
-
-    /// The moment after the last failed call in a period, or the period's start.
+    /// From a step's request to the last failed call of its recovery and its outages, or until the next step.
     ///
     /// The rest of a recovery would only dilute the share of failed requests.
-    private func endOfFailures(in time: Range<Int64>) -> Int64 {
-        let operations = self.course.requests.sent
-        let calls = operations[operations.countInFront { $0.call < time.lowerBound }...]
-            .prefix { $0.call < time.upperBound }
-        return calls.last(where: self.course.requests.hasFailed).map { $0.call + 1 }
-            ?? time.lowerBound
-    }
-
-    /// Where a fault's consequences stop being its own: at the start of the next fault that begins
-    /// after it ended, else at the run's end.
-    private func reachEnd(of window: Range<Int64>) -> Int64 {
-        let least = max(window.upperBound, window.lowerBound + 1)
-        let next = self.starts[self.starts.countInFront { $0 < least }...].first
-        return max(window.upperBound, min(next ?? self.end, self.end))
+    private func disruption(of position: Int, recovery: Recovery?) -> Range<Int64> {
+        let window = self.course.steps.window(of: position)
+        let back = self.writes[position, default: []].map(\.time.upperBound)
+            .reduce(max(window.upperBound, recovery?.time.upperBound ?? .min), max)
+        let end = min(back, self.course.steps.reach(of: position))
+        let sent = self.course.requests.sent
+        let calls = sent[sent.countInFront { $0.call < window.upperBound }...].prefix {
+            $0.call < end
+        }
+        let lastFailure = calls.last(where: self.course.requests.hasFailed)
+        let start = min(self.course.faults[position].requestedStart, window.lowerBound)
+        return start..<(lastFailure.map { $0.call + 1 } ?? window.upperBound)
     }
 
     private func leadership(
@@ -268,76 +174,6 @@ final class OutageTable {
         return leaders[leaders.countInFront { $0.time.upperBound < fault.requestedStart }...]
             .prefix { $0.time.lowerBound <= last }.map(\.member).first(where: fault.hit.contains)
             .map { .kept(member: $0) } ?? .notHit
-    }
-
-    private func recovery(of fault: FaultRecord, before reach: Int64) -> Int64? {
-        guard let healed = fault.end, healed < self.course.writes.load.upperBound else {
-            return nil
-        }
-        var recovered = healed
-        if let outage = self.course.writes.outages.overlapping(healed..<healed + 1).first {
-            guard outage.isClosed, outage.time.upperBound <= reach else { return nil }
-            recovered = outage.time.upperBound
-        }
-        // A learner or a removed member gets no requests.
-        let servers =
-            self.course.isLoadOnAPI
-            ? self.course.setup.apiRoutes : self.timeline.voters(at: healed)
-        for member in fault.hit where servers.contains(member) {
-            guard let index = self.history.members.firstIndex(of: member) else { continue }
-            let end = min(reach, self.timeline.loadEnd)
-            let isBehindEndpoint =
-                self.course.setup.isBalanced && self.course.setup.apiservers.contains(member)
-            let moment =
-                isBehindEndpoint
-                ? self.returnToEndpoint(of: member, from: healed, end)
-                : self.firstAnswer(through: Int16(index), from: healed, end)
-            guard let moment else { return nil }
-            // Another fault may keep the member from answering.
-            let setbacks = self.course.states.periods(within: healed..<moment) {
-                $0.isImpaired(member)
-            }
-            guard setbacks.length <= Leaderships.resolution else { return nil }
-            recovered = max(recovered, moment)
-        }
-        // A fault on a member also takes out the apiservers that depend on it.
-        for removal in self.removals where removal.overlaps(healed..<healed + 1) {
-            guard let start = removal.start, start >= fault.requestedStart else { continue }
-            // Beside another fault, the cause of a removal is unknown.
-            let active = self.course.faults.indices.count { self.window(of: $0).contains(start) }
-            if active > 1, !fault.hit.contains(removal.apiserver) { return nil }
-            let end = min(reach, self.timeline.loadEnd)
-            guard let back = self.returnToEndpoint(of: removal.apiserver, from: healed, end) else {
-                return nil
-            }
-            recovered = max(recovered, back)
-        }
-        return self.course.delayedResponses.contains(recovered) ? nil : recovered - healed
-    }
-
-    /// The time at which the endpoint took an apiserver back; no request shows which one served it.
-    ///
-    /// It is unknown after a second removal, which may or may not be a part of the recovery.
-    private func returnToEndpoint(of apiserver: String, from start: Int64, _ end: Int64) -> Int64? {
-        let time = start..<max(start, end)
-        let removals = self.removals.filter { $0.apiserver == apiserver && $0.overlaps(time) }
-        guard removals.count == 1, removals[0].hasPassedCheck, let back = removals[0].end else {
-            return nil
-        }
-        return back <= end ? back : nil
-    }
-
-    private func firstAnswer(through member: Int16, from start: Int64, _ end: Int64) -> Int64? {
-        let needsWrite = self.writers.contains(self.history.members[Int(member)])
-        var answer: Int64?
-        let first = self.history.operations.countInFront { $0.call < start }
-        for operation in self.history.operations[first...] {
-            guard operation.call < (answer ?? end) else { break }
-            guard operation.member == member, operation.outcome == .ok else { continue }
-            if needsWrite, !self.history.acknowledges(operation, as: .write) { continue }
-            answer = min(answer ?? .max, operation.ret)
-        }
-        return answer
     }
 
     private func errors(within window: Range<Int64>) -> [FaultOutage.ErrorCount] {

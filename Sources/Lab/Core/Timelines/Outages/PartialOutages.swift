@@ -64,32 +64,28 @@ struct PartialOutages {
         return joined.map { $0.lowerBound..<$0.upperBound - self.pauseMax }
     }
 
-    /// Adds these times to the outages of all keys, and joins those that they overlap.
-    func added(to answers: Acknowledgements, majority: MajorityTime) -> Acknowledgements {
-        var result = answers
-        for partial in self.times.parts(of: answers.load) {
-            let others = result.outages.overlapping(partial)
-            let additions = others.map(\.time).gaps(in: partial)
+    /// Adds these times to the gaps of all keys, and joins those that they overlap.
+    func added(to gaps: [OutageSearch.Gap], during load: Range<Int64>) -> [OutageSearch.Gap] {
+        var gaps = gaps
+        for partial in self.times.parts(of: load) {
+            let others = gaps.overlapping(partial)
             // Clients also fail for a moment at the edges of an ordinary outage.
             let longest = others.map { $0.time.clamped(to: partial).count }.max() ?? 0
             guard partial.count - longest > Self.margin else { continue }
             // Another key was served at the end of each, even if the next began at once.
             let served = others.dropLast().map { $0.time.upperBound..<$0.time.upperBound + 1 }
-            let unknown = (additions + served).merged
+            let unknown = others.map(\.time).gaps(in: partial) + served
             let time = (others.map(\.time) + [partial]).merged[0]
-            let endsWithLoad = partial.upperBound > answers.load.upperBound - Self.margin
-            let joined = Outage(
+            let endsWithLoad = partial.upperBound > load.upperBound - Self.margin
+            let joined = OutageSearch.Gap(
                 time: time,
+                start: min(time.lowerBound, others.first?.start ?? .max),
                 isClosed: !endsWithLoad && others.allSatisfy(\.isClosed),
-                counted: majority.pieces(of: time),
-                untried: others.map(\.untried).max() ?? 0,
-                unknown: (others.flatMap(\.unknown) + unknown).merged,
-                breaks: (others.flatMap(\.breaks) + unknown).merged,
-                unasked: others.flatMap(\.unasked),
-                partial: (others.flatMap(\.partial) + unknown).merged
+                isOutage: true,
+                unknown: others.flatMap(\.unknown) + unknown.unknown(because: .someKeys)
             )
-            result.outages.replaceSubrange(others.indices, with: [joined])
+            gaps.replaceSubrange(others.indices, with: [joined])
         }
-        return result
+        return gaps
     }
 }

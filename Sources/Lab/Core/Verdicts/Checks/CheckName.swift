@@ -1,3 +1,5 @@
+import Faults
+
 /// The identity of a check, with its words in reports.
 package struct CheckName: Sendable, Hashable, CustomStringConvertible {
     typealias Claim = @Sendable (ExpectationResult, ExpectationResult.Scope) -> String
@@ -34,7 +36,9 @@ package struct CheckName: Sendable, Hashable, CustomStringConvertible {
 
     /// Whether it limits times or failed requests, as opposed to checking data.
     package var limitsAvailability: Bool {
-        [.newLeaderWithin, .writeOutage, .failedRequests].contains(self)
+        [.newLeaderWithin, .writeOutage, .recoveryWithin, .elections, .failedRequests].contains(
+            self
+        )
             || PercentileLimit(name: self.description, limit: 0) != nil
     }
 }
@@ -84,6 +88,12 @@ extension CheckName {
     package static let writeOutage = Self("writeOutage", "Write outages") { result, scope in
         result.longest("write outage\(scope.quorum)")
     }
+    package static let recoveryWithin = Self("recoveryWithin", "Recovery times") { result, _ in
+        result.longest("recovery")
+    }
+    package static let elections = Self("elections", "Number of elections") { result, _ in
+        "The number of elections was \(result.observed), within \(result.expected.bound)"
+    }
     package static let failedRequests = Self("failedRequests", "Failed requests") { result, _ in
         "\(result.observed) of the requests failed, within \(result.expected.bound)"
     }
@@ -107,8 +117,11 @@ extension CheckName {
 
 extension ExpectationResult {
     fileprivate func longest(_ noun: String) -> String {
-        self.observed == .nothing
-            ? "There was no \(noun)"
-            : "The longest \(noun) was \(self.observed), within \(self.expected.bound)"
+        switch self.observed {
+        case .nothing: "There was no \(noun)"
+        case .below(let time):
+            "No gap between acknowledged writes exceeded \(SpanText.rounded(time))"
+        default: "The longest \(noun) was \(self.observed), within \(self.expected.bound)"
+        }
     }
 }

@@ -33,6 +33,8 @@ extension Expectations {
             self.newLeaderWithin.map { TimeLimit(subject: .newLeaderWithin, limit: $0) },
             self.leaderOverlap.map { OverlapLimit(limit: $0) },
             self.writeOutage.map { TimeLimit(subject: .writeOutage, limit: $0) },
+            self.recoveryWithin.map { RecoveryLimit(limit: $0) },
+            self.elections.map { ElectionLimit(limit: $0) },
         ]
         for limit in self.percentiles { checkers.append(limit) }
         checkers.append(self.failedRequests)

@@ -37,6 +37,8 @@ extension ExpectationResult {
         case yes, no, undecided, unknown
         /// The run has no event of the kind that the check times.
         case nothing
+        /// It has none either, but one of up to this time may have gone unseen.
+        case below(Int64)
         /// The awaited event did not come.
         case never
         case count(Int)
@@ -56,6 +58,19 @@ extension ExpectationResult {
         /// The reason why there is no value.
         case remark(String)
 
+        /// A time, a range, or a lower bound if there is no upper one.
+        init(least: Int64, most: Int64?, isPrecise: Bool) {
+            if let most, least < most {
+                self = .timeRange(from: least, to: most)
+            } else if most == nil, least == 0 {
+                self = .unknown
+            } else if isPrecise {
+                self = .preciseTime(least, isLowerBound: most == nil)
+            } else {
+                self = .time(least, isLowerBound: most == nil)
+            }
+        }
+
         /// The description for a sentence, which can say more than the value in JSON.
         package var phrase: String {
             switch self {
@@ -71,7 +86,7 @@ extension ExpectationResult {
             case .count, .lostWrites, .exitStatus, .restarts, .time, .preciseTime, .timeRange,
                 .share, .elements, .isolation:
                 true
-            case .yes, .no, .undecided, .unknown, .nothing, .never, .remark: false
+            case .yes, .no, .undecided, .unknown, .nothing, .below, .never, .remark: false
             }
         }
 
@@ -81,7 +96,7 @@ extension ExpectationResult {
             case .no: "no"
             case .undecided: "undecided"
             case .unknown: "unknown"
-            case .nothing: "none"
+            case .nothing, .below: "none"
             case .never: "never"
             case .count(let number), .exitStatus(let number): "\(number)"
             case .lostWrites(let count): "\(count.workload > 0 ? count.workload : count.canary)"

@@ -20,6 +20,10 @@ extension Expectations {
         }
         if let limit = self.writeOutage { words.append("writeOutage=\(SpanText.print(limit))") }
         if let limit = self.leaderOverlap { words.append("leaderOverlap=\(SpanText.print(limit))") }
+        if let limit = self.recoveryWithin {
+            words.append("recoveryWithin=\(SpanText.print(limit))")
+        }
+        if let limit = self.elections { words.append("elections=\(limit)") }
         words += self.percentiles.map { "\($0.name)=\(SpanText.print($0.limit))" }
         if let limit = self.failedRequests { words.append("failedRequests=\(limit)") }
         if let status = self.exitStatus { words.append("exitStatus=\(status)") }
@@ -100,6 +104,12 @@ extension Expectations {
         case "writeOutage":
             guard let limit = try? SpanText.parse(value) else { return false }
             self.writeOutage = limit
+        case "recoveryWithin":
+            guard let limit = try? SpanText.parse(value) else { return false }
+            self.recoveryWithin = limit
+        case "elections":
+            guard let limit = Int(value) else { return false }
+            self.elections = limit
         case "failedRequests":
             guard let limit = FailureLimit(value) else { return false }
             self.failedRequests = limit

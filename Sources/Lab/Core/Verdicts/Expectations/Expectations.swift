@@ -24,6 +24,10 @@ package struct Expectations: Sendable, Hashable {
     /// The longest time in which writes were tried and none was acknowledged while a quorum exists,
     /// in nanoseconds; nil for no promise.
     package var writeOutage: Int64?
+    /// The longest recovery after a step, in nanoseconds; nil for no promise.
+    package var recoveryWithin: Int64?
+    /// The most elections during the load; nil for no promise.
+    package var elections: Int?
     /// The longest time in which two members claim to lead, in nanoseconds; nil for no promise.
     package var leaderOverlap: Int64?
     package var percentiles: [PercentileLimit] = []
@@ -53,8 +57,14 @@ package struct Expectations: Sendable, Hashable {
 
     /// The longest of the limits on times; nil without any.
     package var timeLimitMax: Int64? {
-        ([self.newLeaderWithin, self.writeOutage].compactMap(\.self) + self.percentiles.map(\.limit))
+        ([self.newLeaderWithin, self.writeOutage, self.recoveryWithin].compactMap(\.self)
+            + self.percentiles.map(\.limit))
             .max()
+    }
+
+    /// Whether it limits a time, the elections or the failed requests.
+    package var limitsAvailability: Bool {
+        self.timeLimitMax != nil || self.elections != nil || self.failedRequests != nil
     }
 
     /// What a run promises whose file promises nothing.

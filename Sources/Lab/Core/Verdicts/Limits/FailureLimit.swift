@@ -6,14 +6,14 @@ import Timelines
 package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertible {
     /// As it was written, such as `2.5%`.
     package let description: String
-    private let partsPerMillion: Int
+    let partsPerMillion: Int64
 
     /// Nil unless the text is a percentage from 0% to 100%.
     package init?(_ text: String) {
         guard text.last == "%", let percent = Double(text.dropLast()), (0...100).contains(percent)
         else { return nil }
         self.description = text
-        self.partsPerMillion = Int((percent * 10_000).rounded())
+        self.partsPerMillion = Int64((percent * 10_000).rounded())
     }
 
     var name: CheckName { .failedRequests }
@@ -29,34 +29,38 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
             ),
             Evidence(total.failed, "failure"),
         ]
-        let limit = Double(self.partsPerMillion) / 1e6
-        guard total.share > limit else {
-            let worstShare = min(1, total.share + self.shareOfLostTime(in: course))
-            guard worstShare > limit, total.requests > 0 else {
-                return .met(evidence, observed: .share(total))
-            }
-            return .undecided(
-                "More requests might have failed, had the load lasted until the end of every step; raise the duration.",
-                observed: .share(total),
-                evidence: evidence
-            )
-        }
         let members = course.failedRequests.members.filter {
             $0.value.failed > 0 && !$0.key.isEmpty
         }
         .sorted { $0.key < $1.key }.map { ", \($0.value.text) at \($0.key)" }
-        let violation = ExpectationResult.violated(
-            "Too many requests failed or timed out.",
-            witness: "The share was \(total.text) in all\(members.joined()). The limit is \(self).",
+        return Figure(
+            noun: "The share of failed requests",
+            bounds: self.bounds(of: total, in: course),
             observed: .share(total),
-            evidence: evidence
-        )
-        guard total.share(excusing: course.requestsInStartDelays) > limit else {
-            return violation.doubted(
-                "The lab may have kept a member down longer, to read or copy its files."
+            evidence: evidence,
+            excess: (
+                "Too many requests failed or timed out.",
+                "The share was \(total.text) in all\(members.joined()). The limit is \(self)."
             )
+        ).result(under: self.expected)
+    }
+
+    /// The lower bound leaves out the failures that may be the lab's, and the upper one adds untested time.
+    private func bounds(of total: RequestCount, in course: RunCourse) -> Bounds {
+        func partsPerMillion(_ share: Double) -> Int64 {
+            Int64((min(1, max(0, share)) * 1e6 - 1e-6).rounded(.up))
         }
-        return violation.doubted(course.harnessDoubt())
+        let lost = total.requests > 0 ? self.shareOfLostTime(in: course) : 0
+        let excuses =
+            course.excusedRequests.failed > 0
+            ? course.circumstances.reasons(during: course.excusedTimes) : []
+        let bounds = Bounds(
+            least: partsPerMillion(total.share(excusing: course.excusedRequests)),
+            most: partsPerMillion(total.share + lost),
+            reasons: (lost > 0 ? ["the load ended before a step did"] : []) + excuses
+        )
+        if course.isUnfinished { return bounds.lowered(because: .unfinishedLoad) }
+        return total.isUnknown ? bounds.lowered(because: .lateLab) : bounds
     }
 
     /// The time of steps after the end of the load, as a share of the load.

@@ -4,8 +4,8 @@ package import Timelines
 
 /// The elections and write outages of one or more runs, each as one sample.
 package struct TimeSamples: Sendable, Codable {
-    package var elections: [PercentileLimit.Wait]
-    package var writeOutages: [PercentileLimit.Wait]
+    package var elections: [TimeSample]
+    package var writeOutages: [TimeSample]
     /// The number of the workload's acknowledged writes; nil if an older version did not record it.
     package var writes: Int?
     package var hasObservedLeader: Bool
@@ -15,8 +15,8 @@ package struct TimeSamples: Sendable, Codable {
     package var electionResolution: Int64?
 
     package init(
-        elections: [PercentileLimit.Wait] = [],
-        writeOutages: [PercentileLimit.Wait] = [],
+        elections: [TimeSample] = [],
+        writeOutages: [TimeSample] = [],
         writes: Int? = nil,
         hasObservedLeader: Bool = true,
         writeResolution: Int64? = nil,
@@ -44,8 +44,8 @@ package struct TimeSamples: Sendable, Codable {
 
     package init(of course: RunCourse) {
         self.init(
-            elections: course.possibleVacancies.map(course.wait),
-            writeOutages: course.writes.outages.map(course.wait),
+            elections: course.possibleVacancies.map { TimeSample(of: $0, in: course) },
+            writeOutages: course.writes.outages.map { TimeSample(of: $0, in: course) },
             writes: course.workloadWrites,
             hasObservedLeader: course.hasObservedLeader,
             writeResolution: course.writes.resolution,
@@ -53,40 +53,32 @@ package struct TimeSamples: Sendable, Codable {
         )
     }
 
-    /// The result of a limit; `compare` decides it if there are samples.
-    func check(
-        _ subject: PercentileLimit.Subject,
-        limit: Int64,
-        compare: ([PercentileLimit.Wait], [Evidence]) -> ExpectationResult
+    /// The result of a limit on the figure that `measure` takes from the samples of a subject.
+    func result(
+        of subject: PercentileLimit.Subject,
+        under limit: Int64,
+        measure: ([TimeSample], [Evidence]) -> Figure
     ) -> ExpectationResult {
-        let result = self.compare(subject, limit: limit, compare)
-        let resolution =
-            subject == .writeOutage
-            ? self.writeResolution ?? 0 : self.electionResolution ?? Leaderships.resolution
-        guard limit < resolution, result.status == .holds, result.isApplicable else {
-            return result
+        func result(
+            _ samples: [TimeSample],
+            _ evidence: [Evidence],
+            resolution: Int64
+        ) -> ExpectationResult {
+            var figure = measure(samples, evidence)
+            // Any time below the resolution may have gone unseen.
+            let unseen = Bounds(
+                least: 0,
+                most: resolution,
+                reasons: ["the lab cannot see a shorter one in this run"]
+            )
+            figure.bounds = [figure.bounds, unseen].maximum
+            return figure.result(under: .time(limit))
         }
-        var undecided = ExpectationResult.undecided(
-            "The limit on \(subject.rawValue) is below this run's resolution of \(SpanText.rounded(resolution))."
-        )
-        undecided.evidence = result.evidence
-        return undecided
-    }
-
-    private func compare(
-        _ subject: PercentileLimit.Subject,
-        limit: Int64,
-        _ compare: ([PercentileLimit.Wait], [Evidence]) -> ExpectationResult
-    ) -> ExpectationResult {
         switch subject {
         case .writeOutage:
-            let waits = self.writeOutages
-            let evidence =
-                (self.writes.map { [Evidence($0, "write")] } ?? []) + [
-                    Evidence(waits.count, "outage")
-                ]
-            let result =
-                waits.isEmpty ? .met(evidence, observed: .nothing) : compare(waits, evidence)
+            let writes = self.writes.map { [Evidence($0, "write")] } ?? []
+            let evidence = writes + [Evidence(self.writeOutages.count, "outage")]
+            let result = result(self.writeOutages, evidence, resolution: self.writeResolution ?? 0)
             if evidence[0].count > 0 || result.status == .violated { return result }
             return .undecided(
                 "No write of the workload was acknowledged, so the limit on write outages has no evidence.",
@@ -99,26 +91,28 @@ package struct TimeSamples: Sendable, Codable {
                     observed: .unknown
                 )
             }
-            let waits = self.elections.filter { $0.counts(against: limit) }
-            if !waits.isEmpty {
-                let others = waits.count(where: \.lacksElection)
-                let possible = Evidence(
-                    waits.count(where: \.isInDoubt),
-                    "possible time without a leader",
-                    plural: "possible times without a leader"
-                )
-                let gaps = Evidence(
-                    others - possible.count,
-                    "other time without a leader",
-                    plural: "other times without a leader"
-                )
-                let elections = Evidence(waits.count - others, "election")
-                return compare(waits, [elections] + [gaps, possible].filter { $0.count > 0 })
-            }
-            return .notApplicable(
-                self.elections.isEmpty ? "no leader change" : "no election could be timed"
-            )
+            guard !self.elections.isEmpty else { return .notApplicable("no leader change") }
+            let resolution = self.electionResolution ?? Leaderships.resolution
+            let result = result(self.elections, self.electionEvidence, resolution: resolution)
+            let isUntimed = result.status == .holds && self.elections.allSatisfy(\.wasCutShort)
+            return isUntimed ? .notApplicable("no election could be timed") : result
         }
+    }
+
+    private var electionEvidence: [Evidence] {
+        let others = self.elections.count(where: \.lacksElection)
+        let possible = Evidence(
+            self.elections.count(where: \.isInDoubt),
+            "possible time without a leader",
+            plural: "possible times without a leader"
+        )
+        let gaps = Evidence(
+            others - possible.count,
+            "other time without a leader",
+            plural: "other times without a leader"
+        )
+        return [Evidence(self.elections.count - others, "election")]
+            + [gaps, possible].filter { $0.count > 0 }
     }
 }
 

@@ -39,7 +39,7 @@ extension Experiment {
             "allowDuplicates": expected.allowDuplicates != nil,
             "watch": expected.watch, "lease": expected.lease,
             "failedRequests": expected.failedRequests != nil,
-            "a limit on outages or elections": expected.timeLimitMax != nil,
+            "a limit on outages, recoveries or elections": expected.limitsAvailability,
         ]
         guard let key = keys.first(where: \.value)?.key else { return }
         throw UnfitExperiment(

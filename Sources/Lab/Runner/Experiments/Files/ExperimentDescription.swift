@@ -615,6 +615,20 @@ package enum ExperimentDescription {
             write: { $0.limits(.writeOutage, max: $0.writeOutage) }
         )
         keys.add(
+            "recoveryWithin",
+            .duration,
+            "The maximum time from the end of a step until writes are acknowledged and each member that it hit has answered.",
+            check: { $0.recoveryWithin = $1.length(of: "limit", &$2) },
+            write: { $0.recoveryWithin.map(JSONText.span) }
+        )
+        keys.add(
+            "elections",
+            .integer(0...Int.max),
+            "The maximum number of elections during the load.",
+            read: { $0.elections = $1.integer },
+            write: { $0.elections.map(JSONText.integer) }
+        )
+        keys.add(
             "failedRequests",
             .text(
                 YAMLText(

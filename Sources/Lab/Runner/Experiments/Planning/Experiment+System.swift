@@ -80,6 +80,11 @@ extension Experiment {
                     "newLeaderWithin needs the key role in the first service of \(system.name)"
             )
         }
+        guard system.hasRoles || self.expectations.elections == nil else {
+            throw UnfitExperiment(
+                description: "elections needs the key role in the first service of \(system.name)"
+            )
+        }
         guard self.expectations.leaderOverlap == nil || system.groups.contains(where: \.hasRoles)
         else {
             throw UnfitExperiment(

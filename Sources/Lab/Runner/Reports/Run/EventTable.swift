@@ -31,7 +31,7 @@ struct EventTable {
     private var caption: String {
         let source =
             self.report.judgement.course.setup.isBalanced
-            ? "through the endpoint" : "of an application that has all endpoints"
+            ? "through the endpoint" : self.report.applicationText
         return
             "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
             + " affected voters have caught up."
@@ -198,13 +198,13 @@ struct EventTable {
             let (figure, downtime) = row.figures(of: kind)
             guard let outage = downtime ?? figure, outage.gap > 0 else { continue }
             let ownNotes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
-            let notes = ownNotes + OutageWords(report: self.report).causeNotes(of: kind, in: row)
+            let notes = ownNotes + OutageWords(report: self.report).overlapNotes(of: kind, in: row)
             let cause = notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))"
             return
                 "no \(name) for \(outage.isClosed ? "" : "over ")\(SpanText.rounded(outage.gap))\(cause)\(share)"
         }
         if !self.report.judgement.course.writes.outages.overlapping(row.window).isEmpty {
-            return "an outage with another cause" + share
+            return "an outage that is counted elsewhere" + share
         }
         return (row.writeOutage ?? row.readOutage == nil ? "not measured" : "no outage") + share
     }

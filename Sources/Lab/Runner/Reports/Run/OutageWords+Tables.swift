@@ -47,7 +47,8 @@ extension OutageWords {
             + (hasCatchUps ? ["Catch-up"] : [])
             + ["Write outage", "Read outage", "Recovery"] + lastHeads
         let uncounted =
-            self.report.timeline.hasQuorums ? "Time without a quorum counts against no limit. " : ""
+            self.report.timeline.hasQuorums
+            ? "Time in which the steps leave no quorum counts against no limit. " : ""
         let hasRestore = self.report.faults.contains(where: \.isRestore)
         let restore = hasRestore ? "Only a restore's row includes the time before it. " : ""
         let answerer =
@@ -61,9 +62,9 @@ extension OutageWords {
             self.report.outageTitle,
             lead:
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
-                + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
-                + "A row also shows an outage that another cause began, without the time before the row's fault, "
-                + "if that fault may have prolonged it. "
+                + "acknowledged. Each outage and election counts in the row of the last step begun that was active "
+                + "or recovering at its start, which need not be its cause. A row shows its longest, and the part "
+                + "of an outage that is counted elsewhere and overlaps it. "
                 + restore + uncounted + "Recovery is the time from the end of the fault "
                 + "until writes are acknowledged and \(answerer) has answered a request."
                 + (hasCatchUps ? catchUp : ""),
@@ -96,7 +97,7 @@ extension OutageWords {
         let heads = [
             self.report.outageSubject, "New leader", "Write outage", "Read outage", "Recovery",
         ]
-        let rows = self.report.clusterOutages.flatMap { self.rows($0) + self.causeRows($0) }
+        let rows = self.report.clusterOutages.flatMap { self.rows($0) + self.overlapRows($0) }
         return Section(
             "outages",
             self.report.outageTitle,

@@ -9,8 +9,8 @@ import Verdicts
 package struct OutageWords {
     /// Follows the length of an outage that outlasted the load.
     static let openMark = ", end not seen"
-    /// Stands for another's election during a fault, or for an outage that the fault cannot have prolonged.
-    private static let otherCause = "other cause"
+    /// Stands for an election or an outage during a fault that counts elsewhere.
+    private static let otherRow = "not in this row"
 
     let report: RunReport
 
@@ -43,7 +43,7 @@ package struct OutageWords {
                 "\(vacancy.lengthText) (\(member) returned)"
             } else {
                 self.report.judgement.course.elections.overlapping(outage.window).isEmpty
-                    ? "still \(member)" : Self.otherCause
+                    ? "still \(member)" : Self.otherRow
             }
         case .lost(after: 0) where self.report.timeline.hasQuorums: "no quorum"
         case .lost: "none elected"
@@ -94,11 +94,11 @@ package struct OutageWords {
             // A restore always has a downtime.
             let length = downtime.gap == 0 ? "below the resolution" : Self.parts(of: downtime)[0]
             return [length, "\(Self.parts(of: outage)[0]) after it"]
-                + self.causeNotes(of: kind, in: row)
+                + self.overlapNotes(of: kind, in: row)
         }
         let all = self.report.judgement.course.acknowledgements(of: kind).outages
-        if outage?.gap == 0, !all.overlapping(row.window).isEmpty { return [Self.otherCause] }
-        return Self.parts(of: outage) + self.causeNotes(of: kind, in: row)
+        if outage?.gap == 0, !all.overlapping(row.window).isEmpty { return [Self.otherRow] }
+        return Self.parts(of: outage) + self.overlapNotes(of: kind, in: row)
     }
 
     static func parts(of outage: Outage?) -> [String] {
@@ -112,10 +112,10 @@ package struct OutageWords {
 
     /// The unknown part of an outage with its cause; nil if there is none.
     static func unknownPart(of outage: Outage) -> String? {
-        let starts = outage.unknownLength - outage.partialLength - outage.unaskedLength
         let parts = [
-            (outage.partialLength, "for some keys only"), (starts, "while clients started"),
-            (outage.unaskedLength, "while a member got no request"),
+            (outage.partialLength, "for some keys only"),
+            (outage.length(because: .clientStart, .longClientStart), "while clients started"),
+            (outage.length(because: .noRequest), "while a member got no request"),
         ]
         .filter { length, _ in length > 0 }
         .map { length, cause in "\(SpanText.rounded(length)) \(cause)" }
@@ -203,7 +203,7 @@ extension RunReport {
 extension FaultOutage {
     /// The outage of writes or of reads, and for a restore its downtime.
     ///
-    /// A fault without an outage of its own has the one that it may have prolonged.
+    /// A fault without an outage of its own has the part of another that overlaps it.
     package func figures(of kind: OperationClass) -> (outage: Outage?, downtime: Outage?) {
         let own = kind == .write ? self.writeOutage : self.readOutage
         let downtime = kind == .write ? self.writeDowntime : self.readDowntime

@@ -47,8 +47,7 @@ enum ReportFacts {
                 Fact(
                     name: "failed requests",
                     value: course.failedRequests.application.text,
-                    note: report.history.subject.hasEtcdRetries
-                        ? "of an application with all endpoints" : ""
+                    note: report.applicationText
                 )
             )
         }

@@ -40,9 +40,9 @@ extension RunReport {
         }
         return Section(
             "elections",
-            self.faults.isEmpty ? "Elections" : "Unexplained elections",
+            self.faults.isEmpty ? "Elections" : "Other elections",
             lead:
-                "No fault of the lab explains these elections. Each is timed from the end of the old leader's service.",
+                "No step was active or recovering at the start of these elections. Each is timed from the end of the old leader's service.",
             .table(
                 Table(
                     ["Time", "Old leader", "New leader", "Write outage", "Read outage"],
@@ -69,11 +69,17 @@ extension RunReport {
         }
         return Section(
             "other-outages",
-            "Unexplained outages",
+            "Other outages",
             lead:
-                "No fault of the lab and no election explains the start of these outages. The longest is first.",
-            .table(Table(["Unexplained outage", "Length"], texts: rows))
+                "No step was active or recovering at the start of these outages, and no election overlaps them. The longest is first.",
+            .table(Table(["Other outage", "Length"], texts: rows))
         )
+    }
+
+    /// Completes "Failed requests are those".
+    var applicationText: String {
+        self.history.subject.hasEtcdRetries
+            ? "estimated for an application with all endpoints" : "of the workload"
     }
 
     var failures: Section? {
@@ -83,9 +89,7 @@ extension RunReport {
         let isAPI = self.judgement.course.isLoadOnAPI
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
-            let others =
-                row.sharesFailures || row.includesOtherFailures
-                ? ", \(OutageWords.withAnotherFault)" : ""
+            let others = row.sharesFailures ? ", \(OutageWords.withAnotherFault)" : ""
             periods.append(
                 ("during \(self.faults[row.fault].shortTitle)\(others)", row.failedRequests)
             )
@@ -95,12 +99,22 @@ extension RunReport {
         }
         let application =
             self.history.subject.hasEtcdRetries
-            ? "An application with all endpoints skips those whose connection is down"
+            ? "The application's share is an estimate for a client with all endpoints, which skips those whose connection is down."
+                + " Its range is from a client that always finds a member that serves to one that tries only once"
             : "The application sends to all members in turn, and repeats no failed request"
         let routing =
             isBalanced
             ? "Each of the lab's clients opens a new connection to the endpoint for each operation"
             : "\(application). Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member")"
+        var rows = periods.filter { isAPI || $1.total.failed + $1.application.failed > 0 }.map {
+            title,
+            counts in
+            [title, counts.application.text, counts.total.text]
+                + members.map { counts.members[$0]?.text ?? "-" }
+        }
+        if !rows.isEmpty, let range = whole.application.rangeText {
+            rows.insert(["… range of the estimate", range, ""] + members.map { _ in "" }, at: 1)
+        }
         return Section(
             "failed-requests",
             "Failed requests",
@@ -110,13 +124,7 @@ extension RunReport {
                 Table(
                     ["Failed requests", "Application", "Clients"],
                     names: members,
-                    texts: periods.filter { isAPI || $1.total.failed + $1.application.failed > 0 }
-                        .map {
-                            title,
-                            counts in
-                            [title, counts.application.text, counts.total.text]
-                                + members.map { counts.members[$0]?.text ?? "-" }
-                        }
+                    texts: rows
                 )
             )
         )

@@ -62,7 +62,7 @@ package struct FaultSample: Sendable, Codable {
         return times
     }
 
-    func wait(_ subject: PercentileLimit.Subject) -> PercentileLimit.Wait? {
+    func wait(_ subject: PercentileLimit.Subject) -> TimeSample? {
         let name = FaultMeasure(subject).rawValue
         guard let length = self.times[name] ?? self.unfinished[name] else { return nil }
         return .init(
@@ -285,13 +285,13 @@ private struct VerdictFile: Decodable {
         }
     }
 
-    struct Bounds: Decodable {
+    struct LengthRange: Decodable {
         var min: Int64
         var max: Int64
     }
 
     struct Leadership: Decodable {
-        var range: Bounds?
+        var range: LengthRange?
         var changed: Bool?
         var lostAt: Int64?
         var timeToNewLeader: Int64?
@@ -304,7 +304,8 @@ private struct VerdictFile: Decodable {
         var to: Int64?
         var length: Int64?
         var lengthMin: Int64?
-        var range: Bounds?
+        var range: LengthRange?
+        var bounds: Bounds?
         var interimClaims: Int?
         var ended: Bool?
         var harnessDelay: Int64?
@@ -312,7 +313,7 @@ private struct VerdictFile: Decodable {
         var lowerBound: Bool?
         var fault: Int?
 
-        var wait: PercentileLimit.Wait? {
+        var wait: TimeSample? {
             (self.length ?? self.range?.max ?? self.lengthMin).map {
                 .init(
                     $0,
@@ -321,7 +322,8 @@ private struct VerdictFile: Decodable {
                     harnessDelay: self.harnessDelay ?? 0,
                     uncertainty: self.uncertainty,
                     lowerEnd: self.range?.min,
-                    interimClaims: self.interimClaims ?? 0
+                    interimClaims: self.interimClaims ?? 0,
+                    bounds: self.bounds
                 )
             }
         }

@@ -256,7 +256,7 @@ package struct SetReport: SetResult {
                 faults.count(
                     where: \.healedFirst
                 ),
-            "Elections that count only for percentiles (unexplained, or not a fault's longest)":
+            "Elections that count only for percentiles (in no fault's row, or not a fault's longest)":
                 self.set.runs.filter { $0.verdict != .inconclusive }.flatMap(
                     \.timeSamples.elections
                 ).count { !$0.isInDoubt } - faults.count { $0.wait(.newLeaderWithin) != nil },

@@ -41,7 +41,7 @@ extension Experiment {
     /// Whether its verdict depends on the speed of the machine.
     var measuresTimes: Bool {
         let expected = self.expectations
-        return expected.timeLimitMax != nil || expected.failedRequests != nil
+        return expected.limitsAvailability
             || expected.leaderOverlap != nil || expected.convergesWithin != nil
             || self.programs.contains { $0.wait != nil } || self.disturbance == .assessment
     }

@@ -4,25 +4,25 @@ import Faults
 import Timelines
 import Verdicts
 
-/// The notes on a row whose outage is not all that clients saw, or not the work of its fault alone.
+/// The notes on a row whose outage is not all that clients saw, or overlaps other steps.
 extension OutageWords {
     static let kinds = [OperationClass.write, .read]
     static let withAnotherFault = "with another fault"
-    private static let begunByAnotherCause = "begun by another cause"
+    private static let countedElsewhere = "counted elsewhere"
 
-    func causeNotes(of kind: OperationClass, in row: FaultOutage) -> [String] {
+    func overlapNotes(of kind: OperationClass, in row: FaultOutage) -> [String] {
         let longer = self.longerOutage(of: kind, in: row).map { outage in
             let reason =
                 outage.fault == row.fault
                 ? "with \(SpanText.rounded(outage.withoutQuorum)) without a quorum"
-                : Self.begunByAnotherCause
+                : Self.countedElsewhere
             return "also \(self.length(outage)) \(reason)"
         }
         return [Self.mark(of: kind, in: row), longer].compactMap(\.self)
     }
 
     /// The same notes as rows of the terminal's table.
-    func causeRows(_ row: FaultOutage) -> [[String]] {
+    func overlapRows(_ row: FaultOutage) -> [[String]] {
         guard !row.areOutagesCutShort else { return [] }
         let marks = Self.kinds.map { Self.mark(of: $0, in: row) }
         var rows = marks.compactMap(\.self).distinct.map { mark in
@@ -37,7 +37,7 @@ extension OutageWords {
 
     /// The longest gap beside the row's own, if it is longer.
     ///
-    /// It has another cause, or it has less time with a quorum, by which a row chooses its own.
+    /// It counts in another row, or it has less time with a quorum, by which a row chooses its own.
     func longerOutage(of kind: OperationClass, in row: FaultOutage) -> Outage? {
         let course = self.report.judgement.course
         guard let shown = row.figures(of: kind).outage, !course.faults[row.fault].isRestore else {
@@ -49,11 +49,11 @@ extension OutageWords {
             .max { $0.gap < $1.gap }
     }
 
-    /// Nil unless the row's outage has more than one possible cause.
+    /// Nil unless the row's outage counts in another row, or overlaps another step.
     private static func mark(of kind: OperationClass, in row: FaultOutage) -> String? {
         let figures = row.figures(of: kind)
         guard let outage = figures.downtime ?? figures.outage, outage.gap > 0 else { return nil }
-        guard outage.fault == row.fault else { return Self.begunByAnotherCause }
+        guard outage.fault == row.fault else { return Self.countedElsewhere }
         return outage.otherFaults.isEmpty ? nil : Self.withAnotherFault
     }
 }

@@ -1,0 +1,211 @@
+import Faults
+import Histories
+import LabEvents
+
+/// Finds the recovery of each step.
+struct RecoverySearch {
+    /// One of the things that a recovery waits for.
+    private struct Return {
+        /// It is known not to have happened before this time.
+        var earliest: Int64
+        /// Nil if it was not seen.
+        var seen: Int64?
+    }
+
+    /// The requests that can show the recovery of one member, each in order of their calls.
+    private struct Requests {
+        var answered: [Range<Int64>] = []
+        var failedCalls: [Int64] = []
+    }
+
+    private let steps: StepTimes
+    private let timeline: RunTimeline
+    private let states: ClusterStates
+    private let writes: Acknowledgements
+    private let circumstances: Circumstances
+    private let setup: RecordedSetup
+    private let isLoadOnAPI: Bool
+    private let removals: [EndpointRemoval]
+    /// See `History.delayedResponses`.
+    private let delayedResponses: Set<Int64>
+    /// The times at which a unit gave up on its member, ascending.
+    private let startLimits: [(time: Int64, event: MemberStateEvent)]
+    private var requests: [String: Requests] = [:]
+
+    init(
+        _ steps: StepTimes,
+        _ timeline: RunTimeline,
+        _ states: ClusterStates,
+        _ load: LoadRequests,
+        writes: Acknowledgements,
+        _ circumstances: Circumstances
+    ) {
+        let history = load.history
+        let setup = RecordedSetup(of: history)
+        self.steps = steps
+        self.timeline = timeline
+        self.states = states
+        self.writes = writes
+        self.circumstances = circumstances
+        self.setup = setup
+        self.isLoadOnAPI = load.goes(toAnyOf: setup.apiRoutes)
+        self.removals = EndpointRemoval.all(in: history)
+        self.delayedResponses = history.delayedResponses
+        self.startLimits = history.events(of: MemberStateEvent.self).filter(\.event.isAtStartLimit)
+        guard !steps.faults.isEmpty else { return }
+        // The reads of a system may be local, and its replicas may refuse clients by design.
+        let writers = history.hasEtcdAPI ? [] : history.membersServingTogether(.write)
+        let servers =
+            history.hasEtcdAPI
+            ? Set(history.members) : writers.union(history.membersServingTogether(.read))
+        for name in history.members { self.requests[name] = Requests() }
+        for operation in load.sent where operation.member >= 0 {
+            let member = history.members[Int(operation.member)]
+            if operation.outcome == .ok {
+                if writers.contains(member), !history.acknowledges(operation, as: .write) {
+                    continue
+                }
+                self.requests[member]?.answered.append(load.wait(of: operation))
+            } else if servers.contains(member), load.hasFailed(operation) {
+                self.requests[member]?.failedCalls.append(operation.call)
+            }
+        }
+    }
+
+    /// The recoveries in the order of the steps; nil for one that did not end during the load.
+    func all() -> [Recovery?] {
+        self.steps.faults.indices.map { position in
+            self.abandonment(of: position) ?? self.recovery(of: position)
+        }
+    }
+
+    /// If a unit gives up after a step, the cluster never recovers, although the lab starts the member later.
+    private func abandonment(of position: Int) -> Recovery? {
+        let (fault, window) = (self.steps.faults[position], self.steps.window(of: position))
+        let first = self.startLimits.countInFront { $0.time < fault.requestedStart }
+        let failure = self.startLimits[first...].prefix { $0.time <= window.upperBound }
+            .first { fault.hit.contains($0.event.member) }
+        guard let (start, event) = failure, start < self.writes.load.upperBound else { return nil }
+        let labStart = self.timeline.starts(of: event.member, in: start..<Int64.max - 1).first
+        let time = start..<min(labStart ?? .max, self.writes.load.upperBound)
+        return self.recovery(of: position, during: time, isClosed: false, unknown: [])
+    }
+
+    private func recovery(of position: Int) -> Recovery? {
+        let fault = self.steps.faults[position]
+        guard let healed = fault.end, healed < self.writes.load.upperBound else { return nil }
+        let reach = self.steps.reach(of: position)
+        // A learner or a removed member gets no requests.
+        let servers = self.isLoadOnAPI ? self.setup.apiRoutes : self.timeline.voters(at: healed)
+        let members = fault.hit.filter { servers.contains($0) && self.requests[$0] != nil }
+        let returns =
+            [self.returnOfWrites(after: healed)]
+            + members.map { self.return(of: $0, during: healed..<max(healed, reach)) }
+            + self.returnsOfDependents(after: position, during: healed..<max(healed, reach))
+        let earliest = returns.map(\.earliest).reduce(healed, max)
+        let time = healed..<returns.compactMap(\.seen).reduce(earliest, max)
+        let setbacks = self.states.periods(within: time) { state in
+            members.contains(where: state.planned.keepsOutOfService)
+        }
+        let unseen = earliest..<time.upperBound
+        let others = setbacks + [time.clamped(to: reach..<Int64.max)]
+        var recovery = self.recovery(
+            of: position,
+            during: time,
+            isClosed: returns.allSatisfy { $0.seen != nil },
+            unknown: others.unknown(because: .otherStep) + [
+                UnknownTime(
+                    unseen,
+                    unseen.count > self.setup.clientTimeout ? .unseenReturn : .resolution
+                )
+            ]
+        )
+        recovery.isMeasured =
+            recovery.isClosed && time.upperBound <= max(healed, reach)
+            && setbacks.length <= Leaderships.resolution
+            && !self.delayedResponses.contains(time.upperBound)
+        return recovery
+    }
+
+    private func recovery(
+        of position: Int,
+        during time: Range<Int64>,
+        isClosed: Bool,
+        unknown: [UnknownTime]
+    ) -> Recovery {
+        Recovery(
+            time: time,
+            timeline: self.circumstances.timeline(of: time, unknown: unknown),
+            isClosed: isClosed,
+            fault: position,
+            isMeasured: false
+        )
+    }
+
+    private func returnOfWrites(after healed: Int64) -> Return {
+        guard let outage = self.writes.outages.overlapping(healed..<healed + 1).first else {
+            return Return(earliest: healed, seen: healed)
+        }
+        let doubt = outage.suffix(from: healed).timeline.spans.first { span in
+            span.reasons.contains { $0.mayHaveServed || $0 == .resolution }
+        }
+        return Return(
+            earliest: doubt?.time.lowerBound ?? outage.time.upperBound,
+            seen: outage.isClosed ? outage.time.upperBound : nil
+        )
+    }
+
+    /// The first answer to a request that was sent after the heal.
+    private func `return`(of member: String, during time: Range<Int64>) -> Return {
+        if self.setup.isBalanced, self.setup.apiservers.contains(member) {
+            return self.returnToEndpoint(of: member, during: time)
+        }
+        let requests = self.requests[member] ?? Requests()
+        var answer: Range<Int64>?
+        let first = requests.answered.countInFront { $0.lowerBound < time.lowerBound }
+        for wait in requests.answered[first...] {
+            guard wait.lowerBound < answer?.upperBound ?? .max else { break }
+            if wait.upperBound < answer?.upperBound ?? .max { answer = wait }
+        }
+        let failures = requests.failedCalls.countInFront { $0 < answer?.lowerBound ?? .max }
+        let lastFailure = requests.failedCalls[..<failures].last ?? .min
+        // The member had not recovered while it left that request waiting.
+        let waited = answer.flatMap {
+            $0.count > History.canaryInterval ? $0.upperBound - History.canaryInterval : nil
+        }
+        return Return(
+            earliest: max(time.lowerBound, lastFailure, waited ?? .min),
+            seen: answer?.upperBound
+        )
+    }
+
+    /// A step on a member also takes out the apiservers that depend on it.
+    private func returnsOfDependents(after position: Int, during time: Range<Int64>) -> [Return] {
+        let fault = self.steps.faults[position]
+        return self.removals.compactMap { removal in
+            guard removal.overlaps(time.lowerBound..<time.lowerBound + 1),
+                let start = removal.start, start >= fault.requestedStart
+            else { return nil }
+            // Beside another step, the cause of a removal is unknown.
+            let active = self.steps.faults.indices.count {
+                self.steps.window(of: $0).contains(start)
+            }
+            guard active <= 1 || fault.hit.contains(removal.apiserver) else {
+                return Return(earliest: time.lowerBound)
+            }
+            return self.returnToEndpoint(of: removal.apiserver, during: time)
+        }
+    }
+
+    /// The time at which the endpoint took an apiserver back; no request shows which one served it.
+    ///
+    /// It is unknown after a second removal, which may or may not be a part of the recovery.
+    private func returnToEndpoint(of apiserver: String, during time: Range<Int64>) -> Return {
+        let time = time.clamped(to: Int64.min..<max(time.lowerBound, self.timeline.loadEnd))
+        let removals = self.removals.filter { $0.apiserver == apiserver && $0.overlaps(time) }
+        guard removals.count == 1, removals[0].hasPassedCheck, let back = removals[0].end,
+            back <= time.upperBound
+        else { return Return(earliest: time.lowerBound) }
+        return Return(earliest: back, seen: back)
+    }
+}

@@ -1,0 +1,67 @@
+import Histories
+
+/// Something that lasts for a period of a run.
+package protocol Period {
+    var time: Range<Int64> { get }
+}
+
+/// An outage, a time without a leader or a recovery: a part of a timeline that is not served.
+package protocol Interruption: Period {
+    /// Its spans. They begin before `time` if it may have begun unseen.
+    var timeline: Timeline { get }
+    /// Whether the lab saw its end.
+    var isClosed: Bool { get }
+    /// Whether it is known not to have lasted longer, had the load and the faults gone on.
+    var isOver: Bool { get }
+    /// Its least length if a report shows it as a range; otherwise nil.
+    var lowerEnd: Int64? { get }
+    /// The position in `RunCourse.faults` of the step in whose row it counts; nil if there is none.
+    var fault: Int? { get }
+}
+
+extension Interruption {
+    /// The figure that limits apply to, in nanoseconds.
+    package var bounds: Bounds {
+        self.isOver ? self.timeline.bounds : self.timeline.bounds.opened(because: .endNotSeen)
+    }
+
+    /// The parts of `time` that are not excluded, ascending.
+    package var counted: [Range<Int64>] {
+        self.timeline.times { $0.state != .excluded }.parts(of: self.time)
+    }
+
+    /// The length of those parts, in nanoseconds.
+    package var length: Int64 { self.counted.length }
+
+    /// The parts of `time` in which the system may have served, ascending.
+    package var unknown: [Range<Int64>] {
+        self.timeline.times { $0.reasons.contains(where: \.mayHaveServed) }.parts(of: self.time)
+    }
+
+    /// The length of the longest counted part without such time.
+    var knownLength: Int64 {
+        let counted = self.counted
+        return self.unknown.gaps(in: self.time).map { counted.parts(of: $0).length }.max() ?? 0
+    }
+
+    /// False if the final heal ended it, or if it had not ended although time still counted.
+    func endsByItself(finalHeal: Int64?) -> Bool {
+        let counted = self.counted
+        if let finalHeal, counted.contains(time: finalHeal) { return false }
+        return self.isClosed || counted.last?.upperBound != self.time.upperBound
+    }
+
+    /// The length of the parts of `time` that have one of these reasons.
+    package func length(because reasons: UnknownReason...) -> Int64 {
+        self.timeline.times { $0.reasons.contains(where: reasons.contains) }.parts(of: self.time)
+            .length
+    }
+}
+
+extension Array where Element: Period {
+    /// The elements of an ascending list that overlap a period.
+    package func overlapping(_ time: Range<Int64>) -> ArraySlice<Element> {
+        self[self.countInFront { $0.time.upperBound <= time.lowerBound }...]
+            .prefix { $0.time.lowerBound < time.upperBound }
+    }
+}
