@@ -18,6 +18,11 @@ from .lab import Lab
 from .plan import Plan
 
 
+def keep_histories(folder: pathlib.Path, destination: pathlib.Path) -> None:
+    for verdict in folder.glob("runs/*/verdict.json"):
+        shutil.copytree(verdict.parent, destination / f"{folder.name}-{verdict.parent.name}", dirs_exist_ok=True)
+
+
 class Search:
     def __init__(self, options: argparse.Namespace, out: pathlib.Path) -> None:
         self.options = options
@@ -28,6 +33,8 @@ class Search:
         self.lab.perform(plan, self.out / name)
         result = compare(self.out / name)
         print(summary.describe(result), flush=True)
+        if self.options.histories:
+            keep_histories(result.folder, self.options.histories)
         if not (result.disagreements or result.needless_doubts or self.options.keep):
             shutil.rmtree(result.folder)
         return result
@@ -50,7 +57,7 @@ class Search:
             return self.perform(draw_plan(seed, kinds, self.accepts), f"seed-{seed}")
 
         with ThreadPoolExecutor(self.options.jobs) as pool:
-            seeds = range(self.options.first, self.options.first + self.options.count)
+            seeds = self.options.seeds or range(self.options.first, self.options.first + self.options.count)
             results = [result for result in pool.map(try_seed, seeds) if result]
         print(summary.coverage(results, catalogue))
         return results
@@ -79,12 +86,14 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("tern", type=os.path.realpath, help="the program to test")
     parser.add_argument("--first", type=int, default=random.randrange(10**9), help="the first seed; random by default")
     parser.add_argument("--count", type=int, default=300)
+    parser.add_argument("--seeds", nargs="+", type=int, help="these seeds, in place of --first and --count")
     parser.add_argument("--minutes", type=float, default=math.inf, help="start no seed after this time")
     parser.add_argument("--ways", nargs="+", choices=list(WAYS), default=list(WAYS), help="skip all other seeds")
     parser.add_argument("--mixes", nargs="+", choices=list(MIXES), default=list(MIXES), help="skip all other seeds")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--shrink", type=int, default=20, metavar="RUNS", help="the runs to shrink a disagreement")
     parser.add_argument("--keep", action="store_true", help="also keep the folders of plans that agree")
+    parser.add_argument("--histories", type=pathlib.Path, metavar="FOLDER", help="copy each history and verdict there")
     modes = parser.add_mutually_exclusive_group()
     modes.add_argument("--replay", nargs="*", type=pathlib.Path, metavar="PLAN", help="run these or the stored plans")
     modes.add_argument("--compare", nargs="+", type=pathlib.Path, metavar="FOLDER", help="compare kept folders again")
@@ -112,6 +121,8 @@ def main() -> int:
         return report(results)
     search = Search(options, pathlib.Path(tempfile.mkdtemp(prefix="lab-truth-")).resolve())
     print(f"The folders are in {search.out}", flush=True)
+    if search.lab.unknown:
+        print(f"Left out, because this release refuses their keys: {', '.join(search.lab.unknown)}", flush=True)
     if options.replay is None:
         results = search.draw()
     else:

@@ -3,7 +3,10 @@ import re
 from collections.abc import Iterator
 
 from . import check_data, figures
+from .check_exits import Due, due
 from .check_steps import has_left_trace
+from .plan import LIMITS_OF_LEADERS
+from .quorum import SILENCING_KINDS
 from .run import ReportedStep, Run
 from .spans import Span
 
@@ -24,7 +27,7 @@ def limit_causes(run: Run) -> Iterator[str]:
             yield "a figure near its limit"
         if name == "failedRequests" and has_operation_after_load(run):
             yield "an operation after the load"
-        if name == "newLeaderWithin" and run.truth.events("roleFailure", during=run.observed):
+        if name in LIMITS_OF_LEADERS and run.truth.events("roleFailure", during=run.observed):
             yield "an unknown role"
 
 
@@ -56,14 +59,16 @@ def failed_step_causes(run: Run, step: ReportedStep) -> Iterator[str]:
         yield "a failure of the toy during a step"
 
 
-def refused_step_causes(run: Run, fault: str, due: float) -> Iterator[str]:
+def refused_step_causes(run: Run, fault: str, time: float) -> Iterator[str]:
     members = run.truth.members(run.end)
     has_overrun = any(step.span.has(run.load.end) for step in run.steps)
     if not run.plan.is_sequential and run.plan.mix != "operations":
-        if any(step.span.overlaps(Span(due, run.load.end if has_overrun else due + 0.2)) for step in run.steps):
+        if any(step.span.overlaps(Span(time, run.load.end if has_overrun else time + 0.2)) for step in run.steps):
             yield "overlapping steps"
-        if any(vacancy.widened(0.3).has(due) for vacancy in figures.vacancies(run)):
+        if any(vacancy.widened(0.3).has(time) for vacancy in figures.vacancies(run)):
             yield "a step during an election"
+    if "@" in fault and run.truth.events("exit", during=Span(time - 4, time)):
+        yield "a step after an exit of the toy"
     needed = 3 if fault.startswith(("ring", "bridge")) else 2
     is_target_gone = not set(re.findall(r"db\d+", fault)) <= members
     if min(len(members), run.plan.members) < needed or is_target_gone or fault == "bridge @all":
@@ -80,6 +85,15 @@ def step_causes(run: Run) -> Iterator[str]:
             yield from refused_step_causes(run, fault, run.load.start + float(time) / (1000 if unit == "ms" else 1))
 
 
+def exit_causes(run: Run) -> Iterator[str]:
+    for record in run.truth.events("exit"):
+        before = Span(record["time"] - 10, record["time"])
+        is_unclear = any(step.span.overlaps(before) and not step.is_unrelated
+                         and step.kind not in (*SILENCING_KINDS, "cut", "split") for step in run.steps)
+        if due(run, record) == Due.EITHER or (record["cause"] == "cutOff" and is_unclear):
+            yield "an exit after a possible cut"
+
+
 def true_causes(run: Run) -> Iterator[str]:
     """Each cause needs both the lab's reason and a fact that supports it."""
     reasons = set(run.verdict["undecidedReasons"])
@@ -89,8 +103,8 @@ def true_causes(run: Run) -> Iterator[str]:
         yield from delay_causes(run)
     if reasons & {"faultNotInjected", "faultNotVerified", "faultNotHealed"}:
         yield from step_causes(run)
-    if "possibleSelfFencing" in reasons and any(record["cause"] == "cut-off" for record in run.truth.events("exit")):
-        yield "an exit under a slow or lossy fault"
+    if "possibleSelfFencing" in reasons:
+        yield from exit_causes(run)
     if "noRecovery" in reasons and not run.truth.events("lead", during=Span(run.observed.end - 2, run.observed.end)):
         yield "no leader at the end"
     if any(member in run.sentences for member in check_data.unreadable_members(run)):

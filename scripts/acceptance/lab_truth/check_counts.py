@@ -2,7 +2,7 @@
 from collections.abc import Iterator
 
 from . import figures
-from .run import Disagreement, ReportedStep, Run
+from .run import Disagreement, Run
 from .spans import Span
 
 
@@ -22,13 +22,6 @@ def check_failed_share(run: Run) -> Iterator[Disagreement]:
             yield Disagreement("failed-share", f"{least:.0%} to {most:.0%} failed, and the lab says {share:.0%}")
 
 
-def follows_other_exit(run: Run, outage: Span, step: ReportedStep) -> bool:
-    """Whether an outage began with the crash of a member that the step does not name."""
-    exits = run.truth.events("exit", during=Span(outage.start, outage.start).widened(0.3))
-    return any(record["cause"] in ("panic", "damage") and record["member"] not in step.targets
-               for record in exits)
-
-
 def check_failures_of_steps(run: Run) -> Iterator[Disagreement]:
     """A step lasts until the service is back, or until another step may be to blame."""
     outages = figures.measurable_outages(run, of_writes=True)
@@ -36,9 +29,8 @@ def check_failures_of_steps(run: Run) -> Iterator[Disagreement]:
         if not step.report["tookEffect"] or not step.report["failedRequests"]:
             continue
         start = run.span(step.report["effective"]).start
-        ends = [outage.end for outage in outages
-                if step.span.widened(0.1).has(outage.start) and not follows_other_exit(run, outage, step)]
-        end = max([run.span(step.report["requested"]).end, *ends])
+        healed = run.span(step.report["requested"]).end
+        end = max([healed, *(outage.end for outage in outages if Span(step.span.start - 0.1, healed).has(outage.start))])
         end = min([end, *(other.span.start for other in run.steps if other is not step and other.span.end > start)])
         inner = Span(start, end).widened(-0.1 - run.lateness_at_ends(Span(start, end)))
         least = sum(figures.has_failed(request) and inner.has(request.span.start) and run.has_reached_lab(request)

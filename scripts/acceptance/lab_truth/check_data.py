@@ -80,7 +80,8 @@ def violations(run: Run) -> list[str]:
 
 def has_lab_deleted_data(run: Run) -> bool:
     """Whether a member refused a damaged disk, and the lab says that its repair deleted data."""
-    return "The lab deleted data" in run.sentences and any(end["cause"] == "damage" for end in run.truth.events("exit"))
+    has_refused = any(end["cause"] == "damagedFiles" for end in run.truth.events("exit"))
+    return has_refused and "The lab deleted data" in run.sentences
 
 
 def check_violations(run: Run) -> Iterator[Disagreement]:

@@ -55,7 +55,8 @@ def check_member(run: Run, member: str) -> Iterator[Disagreement]:
                 unsynced.clear()
             # A member may exit and return on its own files before old-disk has replaced them.
             exits = run.truth.events("exit", during=Span(loaded_at, now))
-            has_returned = any(entry["member"] == member and entry["cause"] != "damage" for entry in exits)
+            has_returned = any(entry["member"] == member and entry["cause"] not in ("damagedFiles", "stopped")
+                               for entry in exits)
             is_before_damage = has_returned and synced <= found and any(damage.has(now) for damage in damages)
             if not is_before_damage:
                 damage_seen_at = now

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from . import check_data
 from .check_disks import DAMAGING_KINDS
+from .figures import polled_claims
 from .plan import Document
 from .run import Disagreement, Run
 from .spans import Span
@@ -75,16 +76,6 @@ def claimed_term(run: Run, member: str, time: float) -> int | None:
     return records[-1].get("term") if records else None
 
 
-def answered_claims(run: Run) -> Iterator[tuple[str, int, Span]]:
-    """The periods of the load in which a member answered every poll as the leader of one term."""
-    records = sorted(run.truth.events("leaderAnswer", during=run.load), key=lambda record: record["member"])
-    for (member, term), group in itertools.groupby(records, lambda record: (record["member"], record["term"])):
-        times = [record["time"] for record in group]
-        pauses = [Span(*pair) for pair in itertools.pairwise(times) if pair[1] - pair[0] > 0.35]
-        for span in Span(times[0], times[-1]).without(pauses):
-            yield member, term, span
-
-
 def compare_leaders(run: Run, leaders: list[Document], time: float, margin: float) -> Iterator[Disagreement]:
     for leader in leaders:
         terms = {claimed_term(run, leader["member"], time - margin * step / 50) for step in range(51)} - {None}
@@ -98,7 +89,7 @@ def check_leaders(run: Run) -> Iterator[Disagreement]:
         time = run.time(violation["witness"][0]["return"] if violation["kind"] == "lost-write" else explanation["time"])
         yield from compare_leaders(run, explanation["leaders"], time, margin=0.3)
         named = {leader["member"] for leader in explanation["leaders"]}
-        for member, _, span in answered_claims(run):
+        for member, _, span in polled_claims(run, "leaderAnswer"):
             if span.widened(-POLL_MARGIN - run.is_interrupted).has(time) and member not in named:
                 yield Disagreement("leader-unmentioned", f"{member} claimed to lead, yet: {explanation['text']}")
 
@@ -109,7 +100,7 @@ def check_overlaps(run: Run) -> Iterator[Disagreement]:
     for overlap in run.verdict["leaderOverlaps"]:
         span = run.span(overlap)
         yield from compare_leaders(run, overlap["leaders"], span.end, margin=0.3 + run.lateness_at_ends(span))
-    for (one, _, first), (other, _, second) in itertools.combinations(answered_claims(run), 2):
+    for (one, _, first), (other, _, second) in itertools.combinations(polled_claims(run, "leaderAnswer"), 2):
         both = first.within(second)
         is_listed = any(run.span(overlap).overlaps(both) for overlap in run.verdict["leaderOverlaps"])
         if both.length > POLL_MARGIN + run.is_interrupted and not is_listed:
@@ -122,7 +113,7 @@ def check_terms(run: Run) -> Iterator[Disagreement]:
     if is_reported and not (can_show and len({record["member"] for record in run.truth.events("leaderAnswer")}) > 1):
         yield Disagreement("false-two-leaders", "no two members reported the same term")
     is_excused = any(step.kind in (*DAMAGING_KINDS, "add") for step in run.steps)
-    leaders = {member for member, _, span in answered_claims(run) if span.length > 0.3}
+    leaders = {member for member, _, span in polled_claims(run, "leaderAnswer") if span.length > 0.3}
     if can_show and len(leaders) > 1 and not (is_reported or is_excused):
         yield Disagreement("missed-two-leaders", f"{sorted(leaders)} reported the same term")
 

@@ -1,29 +1,53 @@
 """The lab's outages, elections, recovery times and limits must agree with the true ones."""
+import math
 from collections.abc import Iterator
 
-from . import figures
-from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE
+from . import figures, quorum
+from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE, SILENCE_MAX, TICK, Bounds
 from .plan import Document
 from .run import Disagreement, Run
 from .spans import Span
+
+# A period begins with the last sign of service, which may be this long before its step.
+ONSET_MARGIN = 0.6
+
+
+def as_bounds(bounds: Document) -> Bounds:
+    return Bounds(bounds["min"] / 1e9, math.inf if bounds["max"] is None else bounds["max"] / 1e9)
+
+
+def stated(entry: Document) -> Bounds:
+    """An outage's or election's time that counts against limits. Older releases give no bounds."""
+    length = entry["length"]
+    return as_bounds(entry.get("bounds") or entry.get("range") or {"min": length, "max": length})
+
+
+def whole_span(run: Run, entry: Document) -> Span:
+    return run.span(entry.get("gap") or entry)
+
+
+def allowance(run: Run, span: Span, has_bounds: bool, tolerance: float) -> float:
+    """Bounds must already cover the lab's resolution and its own delays."""
+    return TICK + run.lateness_at_ends(span, with_lab=False) if has_bounds else tolerance + run.lateness_at_ends(span)
 
 
 def compare_periods(run: Run, name: str, reported: list[Document], certain: list[Span], possible: list[Span],
                     tolerance: float, watched: Span) -> Iterator[Disagreement]:
     for whole in certain:
-        entries = [entry for entry in reported if run.span(entry).overlaps(whole)]
-        listed = sum(entry["length"] / 1e9 for entry in entries)
+        entries = [entry for entry in reported if whole_span(run, entry).overlaps(whole)]
+        listed = sum(stated(entry).most for entry in entries)
         # The lab need not follow it beyond the time that it watched, unless it claims to know its end.
         span = whole if entries and entries[-1]["ended"] else whole.within(watched)
-        if listed < span.length - tolerance - run.lateness_at_ends(span):
-            yield Disagreement(f"{name}-too-short", f"the one at {run.moment(span.start)} lasted at least "
-                               f"{span.length:.2f} s, and the lab lists {listed:.2f} s")
+        least = quorum.least_counted(run, span)
+        if listed < least - allowance(run, span, any("bounds" in entry for entry in entries), tolerance):
+            yield Disagreement(f"{name}-too-short", f"the one at {run.moment(span.start)} counts for at least "
+                               f"{least:.2f} s, and the lab allows {listed:.2f} s")
     for entry in reported:
-        span = run.span(entry)
-        claimed = (entry["range"]["min"] if entry.get("range") else entry["length"]) / 1e9
-        most = max((other.length for other in possible if other.overlaps(span)), default=0)
-        if claimed > most + tolerance + run.lateness_at_ends(span):
-            yield Disagreement(f"{name}-too-long", f"the one at {run.moment(span.start)} lasted at most "
+        span = whole_span(run, entry)
+        claimed = stated(entry).least
+        most = max((quorum.most_counted(run, other) for other in possible if other.overlaps(span)), default=0)
+        if claimed > most + allowance(run, span, "bounds" in entry, tolerance):
+            yield Disagreement(f"{name}-too-long", f"the one at {run.moment(span.start)} counts for at most "
                                f"{most:.2f} s, and the lab is sure of {claimed:.2f} s")
 
 
@@ -37,11 +61,17 @@ def check_outages(run: Run) -> Iterator[Disagreement]:
                                    outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE, watched)
 
 
-def check_outages_of_steps(run: Run) -> Iterator[Disagreement]:
-    """Whatever began an outage, a step gets at least the part that overlaps it."""
-    outages = figures.measurable_outages(run, of_writes=True)
+def check_elections(run: Run) -> Iterator[Disagreement]:
+    if run.plan.habits["role"] != "none":
+        reported = (run.verdict["elections"] or []) + (run.verdict["leaderGaps"] or [])
+        # The toy notices only after some heartbeats that its leader is cut off.
+        possible = [Span(span.start - SILENCE_MAX + TICK, span.end) for span in figures.possible_vacancies(run)]
+        yield from compare_periods(run, "election", reported, figures.vacancies(run), possible,
+                                   ELECTION_TOLERANCE, run.load)
+
+
+def check_rows(run: Run) -> Iterator[Disagreement]:
     for step in run.steps:
-        # A step that the lab gave up has no end.
         if not step.report["tookEffect"] or step.report["requested"].get("to") is None or step.instances:
             continue
         own = [entry for entry in run.verdict["writeOutages"] or [] if entry["fault"] == step.report["id"]]
@@ -50,35 +80,39 @@ def check_outages_of_steps(run: Run) -> Iterator[Disagreement]:
         if in_row != listed:
             yield Disagreement("step-has-wrong-outage", f"the longest write outage of {step.report['fault']} is "
                                f"listed as {listed:.2f} s, and its row has {in_row:.2f} s")
-        shown = [*own, step.report.get("overlappingWriteOutage")]
-        longest = max((entry["gap"]["length"] / 1e9 for entry in shown if entry), default=0)
-        start = step.span.start if step.is_operation else run.span(step.report["effective"]).start
-        during = Span(start, run.span(step.report["requested"]).end)
-        for outage in outages:
-            part = outage.within(during).within(run.load)
-            if longest < part.length - OUTAGE_TOLERANCE - run.lateness_at_ends(part):
-                yield Disagreement("step-omits-outage", f"writes failed for {part.length:.2f} s during "
-                                   f"{step.report['fault']}, and the lab gives it {longest:.2f} s")
 
 
-def check_elections(run: Run) -> Iterator[Disagreement]:
-    if run.plan.habits["role"] != "none":
-        reported = (run.verdict["elections"] or []) + (run.verdict["leaderGaps"] or [])
-        yield from compare_periods(run, "election", reported, figures.vacancies(run), figures.possible_vacancies(run),
-                                   ELECTION_TOLERANCE, run.load)
+def check_attribution(run: Run) -> Iterator[Disagreement]:
+    """A period belongs to the last step begun that was active or recovering at its start."""
+    for name in ("writeOutages", "readOutages", "elections"):
+        # Releases without bounds rank the causes.
+        for entry in (entry for entry in run.verdict[name] or [] if "bounds" in entry):
+            start = whole_span(run, entry).start
+            onset = Span(start, start).widened(ONSET_MARGIN + run.lateness(Span(start, start)))
+            active = [step for step in run.steps if step.report["tookEffect"]
+                      and step.span.start < onset.start and onset.end < run.span(step.report["requested"]).end]
+            since = max((step.span.start for step in active), default=0)
+            allowed = [step.report["id"] for step in run.steps if since <= step.span.start < onset.end
+                       and onset.start < step.span.end + figures.recovery(run, step).most]
+            if entry["fault"] not in (allowed if active else [*allowed, None]):
+                yield Disagreement("wrong-step", f"the entry of {name} at {run.moment(start)} belongs to one of the "
+                                   f"steps {allowed}, and the lab says {entry['fault']}")
 
 
 def check_recoveries(run: Run) -> Iterator[Disagreement]:
-    outages = figures.outages(run, of_writes=True)
     for step in run.steps:
-        if step.report["recovery"] is None:
+        bounds, figure = step.report.get("recoveryBounds"), step.report["recovery"]
+        if bounds is None and figure is None:
             continue
-        reported = step.report["recovery"] / 1e9
-        for outage in outages:
-            rest = Span(step.span.end, outage.end)
-            if outage.has(step.span.end) and reported < rest.length - OUTAGE_TOLERANCE - run.lateness_at_ends(rest):
-                yield Disagreement("recovery-too-short", f"writes failed for {rest.length:.2f} s after "
-                                   f"{step.report['fault']}, and the lab says {reported:.2f} s")
+        reported = as_bounds(bounds or {"min": figure, "max": figure})
+        least, most = figures.recovery(run, step)
+        shortest, longest = (Span(step.span.end, min(run.end, step.span.end + length)) for length in (least, most))
+        if reported.most < least - allowance(run, shortest, bool(bounds), OUTAGE_TOLERANCE):
+            yield Disagreement("recovery-too-short", f"no write succeeded for {least:.2f} s after "
+                               f"{step.report['fault']}, and the lab allows {reported.most:.2f} s")
+        if reported.least > most + allowance(run, longest, bool(bounds), OUTAGE_TOLERANCE):
+            yield Disagreement("recovery-too-long", f"all worked {most:.2f} s after {step.report['fault']}, "
+                               f"and the lab is sure of {reported.least:.2f} s")
 
 
 def check_limits(run: Run) -> Iterator[Disagreement]:
@@ -87,8 +121,23 @@ def check_limits(run: Run) -> Iterator[Disagreement]:
         status = run.expectations[name]["status"]
         if status == "holds" and least > limit:
             yield Disagreement(f"{name}-falsely-holds", f"the limit is {limit}, and the truth at least {least:.2f}")
-        if status == "violated" and most < limit:
+        if status == "violated" and most <= limit:
             yield Disagreement(f"{name}-falsely-violated", f"the limit is {limit}, and the truth at most {most:.2f}")
+
+
+def check_limits_follow_bounds(run: Run) -> Iterator[Disagreement]:
+    leaderless = (run.verdict["elections"] or []) + (run.verdict["leaderGaps"] or [])
+    lists = {
+        "writeOutage": [entry.get("bounds") for entry in run.verdict["writeOutages"] or []],
+        "newLeaderWithin": [entry.get("bounds") for entry in leaderless],
+        "recoveryWithin": [step.report.get("recoveryBounds") for step in run.steps],
+    }
+    for name in sorted(lists.keys() & run.plan.limits.keys()):
+        limit, status = run.plan.limits[name], run.expectations[name]["status"]
+        for least, most in map(as_bounds, filter(None, lists[name])):
+            if (status == "holds" and most > limit) or (status != "violated" and least > limit):
+                yield Disagreement("limit-ignores-bounds", f"{name} is {limit}, the lab lists {least:.2f} to "
+                                   f"{most:.2f} s, and the status is {status}")
 
 
 def check_freeze(run: Run) -> Iterator[Disagreement]:
@@ -97,4 +146,5 @@ def check_freeze(run: Run) -> Iterator[Disagreement]:
             yield Disagreement("delay-unmentioned", "the lab was frozen for over 1 s, and its report does not say so")
 
 
-CHECKS = [check_outages, check_outages_of_steps, check_elections, check_recoveries, check_limits, check_freeze]
+CHECKS = [check_outages, check_elections, check_rows, check_attribution, check_recoveries, check_limits,
+          check_limits_follow_bounds, check_freeze]

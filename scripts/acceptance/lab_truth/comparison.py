@@ -4,15 +4,16 @@ import itertools
 import json
 import pathlib
 
-from . import (check_counts, check_data, check_disks, check_explanations, check_operations, check_programs,
-               check_steps, check_summaries, check_times)
+from . import (check_counts, check_data, check_disks, check_exits, check_explanations, check_operations,
+               check_programs, check_steps, check_summaries, check_times)
 from .causes import missing_figures, true_causes
 from .plan import Plan
 from .run import Disagreement, Run
 from .truth import Truth
 
 CHECKS = [*check_data.CHECKS, *check_disks.CHECKS, *check_steps.CHECKS, *check_times.CHECKS, *check_counts.CHECKS,
-          *check_summaries.CHECKS, *check_explanations.CHECKS, *check_operations.CHECKS, *check_programs.CHECKS]
+          *check_summaries.CHECKS, *check_explanations.CHECKS, *check_operations.CHECKS, *check_programs.CHECKS,
+          *check_exits.CHECKS]
 
 
 @dataclasses.dataclass
@@ -54,7 +55,7 @@ def compare(folder: pathlib.Path) -> Result:
     result = Result(plan, folder)
     for log in folder.glob("out/**/logs/*.log"):
         text = log.read_text(errors="replace")
-        if "Traceback" in text:
+        if text.count("Traceback") > text.count(", in planted_error"):
             result.add(Disagreement("toy-failed", f"{log} has a traceback"))
     verdicts = sorted(folder.glob("runs/*/verdict.json"))
     statuses = [*check_summaries.EXIT_CODES.values(), *[130] * ending["interrupted"]]

@@ -4,7 +4,7 @@ import random
 from collections.abc import Callable
 
 from .catalogue import Kind
-from .plan import CHANGE_HABITS, HABITS, PLAIN_HABITS, Plan, Step
+from .plan import CHANGE_HABITS, EXIT_HABITS, HABITS, LIMITS_OF_LEADERS, PLAIN_HABITS, UNRELATED_MEMBER, Plan, Step
 
 # Each defect with the kinds of step that concern it. Half of the steps are drawn from those, in any order.
 DEFECTS = {
@@ -19,9 +19,23 @@ DEFECTS = {
     "applies-refused-writes": ["kill", "move-leader"],
     "reuses-terms": ["kill", "isolate"],
 }
+# The same for the cause of an accident.
+ACCIDENTS = {
+    "stopped": ["restart", "stop"],
+    "cutOff": ["isolate", "pause"],
+    "removed": ["remove", "replace"],
+    "deposed": ["move-leader"],
+    "diskError": ["full-disk", "failed-sync"],
+    "damagedFiles": ["corrupt"],
+    "lostPeer": ["kill"],
+    "newRelease": ["upgrade"],
+}
 WAYS = {"run": 47, "interrupted": 4, "set": 3, "search": 5, "assessment": 1}
 MIXES = {"plain": 4, "operations": 1, "program": 1}
-LIMITS = {"newLeaderWithin": [0.6, 1.5, 8], "writeOutage": [0.6, 1.5, 8], "failedRequests": [0.05, 0.3, 0.9]}
+LIMITS: dict[str, list[float]] = {
+    "newLeaderWithin": [0.6, 1.5, 8], "writeOutage": [0.6, 1.5, 8], "failedRequests": [0.05, 0.3, 0.9],
+    "recoveryWithin": [0.5, 1.5, 8], "elections": [0, 1, 3], "leaderOverlap": [0.6, 1.2],
+}
 ATTEMPTS_MAX = 50
 # An operation waits for the one before it, so a schedule with fixed times must leave room.
 OPERATION_SECONDS = 5
@@ -30,10 +44,12 @@ OPERATION_SECONDS = 5
 def draw_system(seed: int, generator: random.Random) -> Plan:
     way = generator.choices(list(WAYS), list(WAYS.values()))[0]
     habits = PLAIN_HABITS | {name: generator.choice(values) for name, values in HABITS.items()}
+    if way != "assessment":
+        habits |= {name: generator.choice(values) for name, values in EXIT_HABITS.items()}
     workload = "set" if way == "assessment" else generator.choice(["set", "set", "register", "append"])
     limits = {name: generator.choice(values) for name, values in LIMITS.items() if generator.random() < 0.35}
     if habits["role"] == "none":
-        limits.pop("newLeaderWithin", None)
+        limits = {name: limit for name, limit in limits.items() if name not in LIMITS_OF_LEADERS}
     plan = Plan(
         seed=seed, way=way, habits=habits, workload=workload,
         members=generator.choice([1, 2, 2, 3, 3, 3, 3, 4, 5]),
@@ -81,6 +97,13 @@ def draw_program_step(generator: random.Random, members: list[str]) -> Step:
     return Step(" ".join(words), generator.choice([0.4, 1]), generator.choice([0.7, 2, 3]))
 
 
+def favoured_kinds(plan: Plan, kinds: list[Kind]) -> list[Kind]:
+    names = DEFECTS.get(plan.defect or "", []) + ACCIDENTS.get(plan.habits["accident"], []) * 2
+    names += ["cut"] * 3 if plan.habits["linkLoss"] == "exits" else []
+    favoured = [kind for name in names for kind in kinds if kind.name == name]
+    return favoured or [kind for kind in kinds if kind.is_operation]
+
+
 def is_useful(plan: Plan, step: Step) -> bool:
     """Leaves out steps that pass a dry run and cannot act. One seed in eight keeps them, to test the lab's account."""
     if plan.seed % 8 == 0:
@@ -100,19 +123,18 @@ def is_useful(plan: Plan, step: Step) -> bool:
 def draw_plan(seed: int, kinds: list[Kind], accepts: Callable[[Plan], bool]) -> Plan:
     generator = random.Random(seed)
     plan = draw_system(seed, generator)
-    # Older releases refuse the key for terms.
-    if plan.habits["reportsTerms"] and not accepts(dataclasses.replace(plan, steps=(Step("kill db1"),))):
-        plan = dataclasses.replace(plan, habits=plan.habits | {"reportsTerms": False})
     if plan.way in ("search", "assessment"):
         return plan
-    favoured = [kind for kind in kinds if kind.name in DEFECTS.get(plan.defect or "", [])]
-    favoured = favoured or [kind for kind in kinds if kind.is_operation]
+    favoured = favoured_kinds(plan, kinds)
     members = [f"db{number + 1}" for number in range(plan.members)]
     # These steps get no dry run, so that a refusal is a disagreement.
     if plan.mix == "operations":
         return dataclasses.replace(plan, steps=draw_operation_during_fault(plan, generator, members))
     if plan.mix == "program":
         plan = dataclasses.replace(plan, steps=(draw_program_step(generator, members),))
+    elif generator.random() < (0.6 if plan.habits["accident"] == "nothing" else 0.15):
+        unrelated = f"{generator.choice(['kill', 'kill', 'pause', 'isolate'])} {UNRELATED_MEMBER}"
+        plan = dataclasses.replace(plan, steps=(Step(unrelated, 0.4, generator.choice([0.7, 1.5])),))
     count = generator.randint(2, 5)
     has_operation = False
     for _ in range(ATTEMPTS_MAX):

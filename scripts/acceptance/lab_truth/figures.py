@@ -1,19 +1,24 @@
 """The true outages, elections and failed requests. The logs bound each from below and from above."""
 import bisect
 import itertools
+import math
 from typing import NamedTuple
 
-from .run import Run
+from . import quorum
+from .run import ReportedStep, Run
 from .spans import Span
 from .truth import Request
 
+TICK = 0.1
 # The manual's resolution of elections, and the toy's tick.
-ELECTION_TOLERANCE = 0.3 + 0.1
+ELECTION_TOLERANCE = 0.3 + TICK
 # The canary's interval, at each end.
 OUTAGE_TOLERANCE = 0.2
 SHARE_TOLERANCE = 0.05
 # A leader that logs nothing for longer may have been frozen or cut off.
 SILENCE_MAX = 0.35
+# A leader that lasts so long cannot fall between two polls.
+TENURE_MIN = 0.7
 
 
 class Bounds(NamedTuple):
@@ -106,16 +111,99 @@ def failed_share(run: Run) -> Bounds:
     return Bounds(failed / total - SHARE_TOLERANCE, (failed + unknown) / total + SHARE_TOLERANCE)
 
 
+def waits(run: Run) -> list[Span]:
+    """For each acknowledged write, the time for which it had waited since the acknowledgement before it."""
+    writes = [request for request in run.requests if request.writes and request.is_ok]
+    return [Span(max(before.span.end, after.span.start), after.span.end).within(run.load)
+            for before, after in itertools.pairwise(writes)]
+
+
+def recovery(run: Run, step: ReportedStep) -> Bounds:
+    """The time from a step's heal until a write is acknowledged and each of its members has answered."""
+    heal = Span(step.span.start if step.is_operation else run.span(step.report["requested"]).end, step.span.end)
+    first = next((request.span.end for request in run.truth.requests
+                  if request.writes and request.is_ok and request.span.end > heal.start - TICK / 2), run.load.end)
+    wait = Span(heal.end, min(first, run.observed.end))
+    # Between the requests of a working cluster, nobody waits.
+    has_waited = any(outage.overlaps(wait) for outage in outages(run, of_writes=True))
+    later = [request for request in run.requests
+             if request.is_acknowledged and request.span.start > heal.end + TICK and run.has_reached_lab(request)]
+    ends = [next((request.span.end for request in later if request.writes), math.inf)]
+    for member in step.members & run.truth.members(heal.end):
+        # Its first read or its first write may count as its answer.
+        firsts = {bool(request.writes): request.span.end for request in reversed(later) if request.member == member}
+        ends.append(max(firsts.values(), default=math.inf))
+    return Bounds(quorum.least_counted(run, wait) if has_waited else 0, max(ends) - heal.start)
+
+
+def longest_recovery(run: Run) -> Bounds:
+    least = most = 0.0
+    for step in run.steps:
+        own = recovery(run, step)
+        late = run.lateness(Span(step.span.end, min(run.end, step.span.end + own.most)))
+        most = max(most, own.most + late)
+        if step.report["tookEffect"] and step.report["requested"].get("to") is not None and not step.instances:
+            least = max(least, own.least - late)
+    return Bounds(least - OUTAGE_TOLERANCE, most + OUTAGE_TOLERANCE)
+
+
+def election_count(run: Run) -> Bounds:
+    """Each new term may count. One that brings another leader for long enough must."""
+    records = sorted(run.truth.events("lead"), key=lambda record: record["term"])
+    tenures = []
+    for (_, member), group in itertools.groupby(records, lambda record: (record["term"], record["member"])):
+        times = [record["time"] for record in group]
+        tenures.append((member, Span(times[0], times[-1])))
+    lasting = [(member, span) for member, span in tenures if span.length - run.lateness(span) > TENURE_MIN]
+    least = sum(old != new and run.load.widened(-TENURE_MIN).has(span.start)
+                for (old, _), (new, span) in itertools.pairwise(lasting))
+    most = sum(span.start > run.load.start - TENURE_MIN for _, span in tenures[1:])
+    is_unfinished = not run.truth.events("lead", during=Span(run.observed.end - SILENCE_MAX, run.end))
+    return Bounds(least, most + is_unfinished)
+
+
+def polled_claims(run: Run, *events: str) -> list[tuple[str, int, Span]]:
+    """The periods of the load in which every poll found a member the leader of one term."""
+    records = [record for record in run.truth.events(*events, during=run.load) if record["term"]]
+    records.sort(key=lambda record: record["member"])
+    claims = []
+    for (member, term), group in itertools.groupby(records, lambda record: (record["member"], record["term"])):
+        times = [record["time"] for record in group]
+        pauses = [Span(*pair) for pair in itertools.pairwise(times) if pair[1] - pair[0] > SILENCE_MAX]
+        claims += [(member, term, span) for span in Span(times[0], times[-1]).without(pauses)]
+    return claims
+
+
+def longest_overlap(run: Run) -> Bounds:
+    """A claim goes on while its polls fail. It may last until the member gives it up or starts again."""
+    certain = [(member, span) for member, _, span in polled_claims(run, "leaderAnswer", "roleFailure")]
+    records = run.truth.events("claim", "start")
+    possible = []
+    for index, record in enumerate(records):
+        if record.get("term"):
+            end = next((other["time"] for other in records[index + 1:] if other["member"] == record["member"]), run.end)
+            possible.append((record["member"], Span(record["time"], end)))
+    least, most = (max((first.within(second).length for (one, first), (other, second)
+                        in itertools.combinations(claims, 2) if one != other), default=0)
+                   for claims in (certain, possible))
+    return Bounds(least - TICK, most + ELECTION_TOLERANCE)
+
+
+def longest_period(run: Run, certain: list[Span], possible: list[Span], tolerance: float) -> Bounds:
+    least = max((quorum.least_counted(run, span) - run.lateness(span) for span in certain), default=0)
+    most = max((quorum.most_counted(run, span) + run.lateness(span) for span in possible), default=0)
+    return Bounds(least - tolerance, most + tolerance)
+
+
 def limited_figure(run: Run, name: str) -> Bounds:
     """The values that the lab may measure for the figure that an expectation limits."""
-    if name == "failedRequests":
-        return failed_share(run)
     if name == "writeOutage":
-        certain, possible, tolerance = outages(run, of_writes=True), gaps(run, of_writes=True), OUTAGE_TOLERANCE
-    else:
-        certain, possible, tolerance = vacancies(run), possible_vacancies(run), ELECTION_TOLERANCE
-    return Bounds(max((span.length - run.lateness(span) for span in certain), default=0) - tolerance,
-                  max((span.length + run.lateness(span) for span in possible), default=0) + tolerance)
+        certain = outages(run, of_writes=True) + waits(run)
+        return longest_period(run, certain, gaps(run, of_writes=True), OUTAGE_TOLERANCE)
+    if name == "newLeaderWithin":
+        return longest_period(run, vacancies(run), possible_vacancies(run), ELECTION_TOLERANCE)
+    return {"failedRequests": failed_share, "recoveryWithin": longest_recovery, "elections": election_count,
+            "leaderOverlap": longest_overlap}[name](run)
 
 
 def service_returns(run: Run, after: float) -> float:

@@ -1,18 +1,23 @@
 """Runs `tern` on a plan, and leaves in the plan's folder everything that the comparison needs."""
 import contextlib
+import dataclasses
 import json
 import os
 import pathlib
 import signal
 import subprocess
+import tempfile
 import time
 
-from .plan import Plan
+from .plan import PLAIN_HABITS, Plan, Step
 
 POLL_INTERVAL = 0.05
 FREEZE = 1.5
 RUN_SECONDS_MAX = 300
 ASSESSMENT_SECONDS_MAX = 1200
+# The habits and limits whose keys older releases refuse, each with a value that needs the key.
+NEWER_HABITS = {"reportsTerms": True, "declaresQuorum": True, "declaration": "empty"}
+NEWER_LIMITS = ("leaderOverlap", "recoveryWithin", "elections")
 
 
 def arguments(plan: Plan) -> list[str]:
@@ -35,17 +40,32 @@ def environment(folder: pathlib.Path) -> dict[str, str]:
 class Lab:
     def __init__(self, program: str) -> None:
         self.program = program
+        plain = Plan(steps=(Step("kill db1"),))
+        trials = {name: dataclasses.replace(plain, habits=PLAIN_HABITS | {name: value})
+                  for name, value in NEWER_HABITS.items()}
+        trials |= {name: dataclasses.replace(plain, limits={name: 1}) for name in NEWER_LIMITS}
+        with tempfile.TemporaryDirectory() as folder:
+            self.unknown = [name for name, plan in trials.items() if not self.passes_dry_run(plan, pathlib.Path(folder))]
+
+    def adapted(self, plan: Plan) -> Plan:
+        """The plan without the keys that this release refuses."""
+        habits = plan.habits | {name: PLAIN_HABITS[name] for name in self.unknown if name in PLAIN_HABITS}
+        limits = {name: limit for name, limit in plan.limits.items() if name not in self.unknown}
+        return dataclasses.replace(plan, habits=habits, limits=limits)
 
     def call(self, folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([self.program, *words], cwd=folder, env=environment(folder),
                               capture_output=True, text=True, timeout=RUN_SECONDS_MAX, check=False)
 
     def accepts(self, plan: Plan, folder: pathlib.Path) -> bool:
+        return self.passes_dry_run(self.adapted(plan), folder)
+
+    def passes_dry_run(self, plan: Plan, folder: pathlib.Path) -> bool:
         plan.write(folder)
         return self.call(folder, "run", "experiment.yaml", "--dry-run").returncode == 0
 
     def perform(self, plan: Plan, folder: pathlib.Path) -> None:
-        plan.write(folder)
+        self.adapted(plan).write(folder)
         with open(folder / "output.txt", "wb") as output, open(folder / "progress.txt", "wb") as progress:
             with subprocess.Popen([self.program, *arguments(plan), "--out", "out"], cwd=folder, env=environment(folder),
                                   stdin=subprocess.DEVNULL, stdout=output, stderr=progress) as process:

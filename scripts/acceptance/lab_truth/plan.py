@@ -25,16 +25,38 @@ HABITS: dict[str, list[Any]] = {
     "refusal": ["refuses", "hangs", "aborts"],
     "timeoutText": ["timed out", "Read timed out", "error 110"],
     "role": ["client", "client", "client", "command", "none"],
-    "roleFails": [False, False, False, True],
+    "roleFails": [False, False, False, False, True, "often"],
     "reportsTerms": [False, True],
     "namesServer": [False, True, True],
+    "declaresQuorum": [False, True],
+    "alarm": [None, None, None, "panic", "precondition", "address", "traceback"],
+    "startScript": [None, None, None, "waits", "forwards", "forwards"],
 }
+# The situations that the key `exits` can name.
+SITUATIONS = ("stopped", "cutOff", "removed", "deposed", "diskError", "damagedFiles")
+# An assessment draws none of these, because one crash would settle all its answers.
+EXIT_HABITS: dict[str, list[Any]] = {
+    "declaration": ["default", "default", "right", "right", "empty"],
+    # The exits on purpose, besides those of `damage` and `demotion`.
+    "stop": ["succeeds", "succeeds", "raises", "exits"],
+    "linkLoss": ["stays", "stays", "stays", "stays", "exits"],
+    "removal": ["stays", "exits"],
+    "diskError": ["retries", "exits"],
+    "reloads": [False] * 7 + [True],
+    "leavesWith": [1, 1, 3, 3, 0, "panic"],
+    "restartDelay": [0.1, 0.5, 2],
+    # The cause of the one exit by accident.
+    "accident": [None] * 14 + [*SITUATIONS, "stopped", "cutOff", "lostPeer", "newRelease", "nothing", "nothing"],
+    "crashesWith": [1, 1, "SIGSEGV", "SIGPIPE", "exception", "exception", "panic"],
+}
+UNRELATED_MEMBER = "metrics1"
+LIMITS_OF_LEADERS = ("newLeaderWithin", "elections", "leaderOverlap")
 # Those of the commands `add` and `remove`, in plans with operations during faults.
 CHANGE_HABITS: dict[str, list[Any]] = {
     "changeNeedsAll": [False, True],
     "changeAnswer": ["succeeds", "succeeds", "fails", "fails", "hangs"],
 }
-PLAIN_HABITS = {name: values[0] for name, values in (HABITS | CHANGE_HABITS).items()}
+PLAIN_HABITS = {name: values[0] for name, values in (HABITS | EXIT_HABITS | CHANGE_HABITS).items()}
 OPERATIONS_DURING_FAULTS = ("add", "remove", "replace", "upgrade", "downgrade", "restart")
 
 
@@ -61,7 +83,7 @@ class Plan:
     workload: str = "set"
     allows_stale_reads: bool = False
     promises_isolation: bool = False
-    # Seconds, or a share for failedRequests.
+    # Seconds, a share for failedRequests, or a number for elections.
     limits: dict[str, float] = dataclasses.field(default_factory=dict)
     is_sequential: bool = True
     steps: tuple[Step, ...] = ()
@@ -90,9 +112,37 @@ class Plan:
         return "serializable" if self.allows_stale_reads else "strict"
 
     def server(self, version: str) -> list[str]:
+        script = [f"{PACKAGE}/toy/start.sh", self.habits["startScript"]] if self.habits["startScript"] else []
         if self.habits["volume"]:
-            return ["unshare", "-rm", f"{PACKAGE}/toy/volume.sh", *program("server", version)]
-        return program("server", version, "{dataDirectory}")
+            return ["unshare", "-rm", f"{PACKAGE}/toy/volume.sh", *script, *program("server", version)]
+        return [*script, *program("server", version, "{dataDirectory}")]
+
+    def intended_exits(self) -> list[str]:
+        """The situations in which the toy leaves on purpose."""
+        habits = self.habits
+        leaves = {
+            "stopped": habits["stop"] == "exits", "cutOff": "exits" in (habits["demotion"], habits["linkLoss"]),
+            "removed": habits["removal"] == "exits", "deposed": habits["demotion"] == "exits",
+            "diskError": habits["diskError"] == "exits", "damagedFiles": habits["damage"] != "repairs",
+        }
+        return [name for name in SITUATIONS if leaves[name]]
+
+    def declared_exits(self) -> list[Document]:
+        """The value of the key `exits`."""
+        manner = self.habits["leavesWith"]
+        situations = [name for name in self.intended_exits() if manner or name == "damagedFiles"]
+        if self.habits["declaration"] != "right" or not situations:
+            return []
+        if manner == "panic":
+            return [{"status": [2], "when": situations, "panics": True}]
+        return [{"status": [manner or 1], "when": situations}]
+
+    def restart_policy(self) -> str | None:
+        habits = self.habits
+        may_exit = set(self.intended_exits()) - {"stopped", "damagedFiles"}
+        if habits["reloads"] or habits["accident"] or (may_exit and habits["leavesWith"] == 0):
+            return "always"
+        return "on-failure" if may_exit or self.defect == "panics-on-rejoin" else None
 
     def cluster(self, folder: pathlib.Path) -> Document:
         maintenance = {
@@ -110,12 +160,22 @@ class Plan:
             if self.habits["reportsTerms"]:
                 service["terms"] = True
             maintenance["moveLeader"] = program("admin", "moveLeader")
-        if self.habits["demotion"] == "exits" or self.defect == "panics-on-rejoin":
-            service["restart"] = "on-failure"
-        system = {"name": "toy", "client": program("client"), "services": [service], **place(folder)}
+        if policy := self.restart_policy():
+            service["restart"] = policy
+        if self.habits["declaration"] != "default":
+            service["exits"] = self.declared_exits()
+        if self.habits["declaresQuorum"]:
+            service["quorum"] = "majority"
+        services = [service]
+        if any(UNRELATED_MEMBER in step.fault for step in self.steps):
+            services.append({"name": "metrics", "members": 1, "command": ["sleep", "9999"]})
+        system = {"name": "toy", "client": program("client"), "services": services, **place(folder)}
         if self.way in ("search", "assessment"):
             system["promises"] = self.promises()
-        return {"apiVersion": "tern/v1", "kind": "Cluster", "name": "toy", "system": system}
+        return {
+            "apiVersion": "tern/v1", "kind": "Cluster", "name": "toy", "system": system,
+            "systemd": {"restartDelay": milliseconds(self.habits["restartDelay"])},
+        }
 
     def promises(self) -> Document:
         promises = {"linearizable": not self.allows_stale_reads, "failoverTime": "3s"}
@@ -164,8 +224,7 @@ class Plan:
         """The experiment's keys for the workload and its expectations."""
         if self.workload == "none":
             return {"workload": "none", "expectations": {}}
-        expectations: Document = {name: f"{limit:.0%}" if name == "failedRequests" else milliseconds(limit)
-                                  for name, limit in self.limits.items()}
+        expectations: Document = {name: limit_value(name, limit) for name, limit in self.limits.items()}
         if self.workload == "append":
             expectations["isolation"] = self.isolation
         else:
@@ -184,6 +243,12 @@ def place(folder: pathlib.Path) -> Document:
 def program(module: str, *arguments: str) -> list[str]:
     # A run starts dozens of clients, so they skip the site packages.
     return [sys.executable, "-SE", "-m", f"toy.{module}", *arguments]
+
+
+def limit_value(name: str, limit: float) -> str | int:
+    if name == "elections":
+        return int(limit)
+    return f"{limit:.0%}" if name == "failedRequests" else milliseconds(limit)
 
 
 def milliseconds(seconds: float) -> str:

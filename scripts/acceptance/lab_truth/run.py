@@ -3,7 +3,7 @@ import dataclasses
 import json
 import pathlib
 
-from .plan import Document, Plan
+from .plan import UNRELATED_MEMBER, Document, Plan
 from .spans import Span
 from .truth import Request, Truth, read_lines
 
@@ -35,6 +35,10 @@ class ReportedStep:
         """Its members, without those that are only at the far end of an isolated member's links."""
         shared = set.intersection(self.members, *(set(target.split(">")) for target in self.report["resolved"]))
         return shared or self.members
+
+    @property
+    def is_unrelated(self) -> bool:
+        return self.targets == {UNRELATED_MEMBER}
 
     @property
     def instances(self) -> set[str]:
@@ -95,9 +99,9 @@ class Run:
         """The time around a period in which the machine stalled, or the lab says that it was late."""
         return span.widened(0.3).covered_by(self.stalls + self.lab_delays)
 
-    def lateness_at_ends(self, span: Span) -> float:
+    def lateness_at_ends(self, span: Span, with_lab: bool = True) -> float:
         """A delay in the middle of a period does not change its measured length."""
-        delays = self.stalls + self.lab_delays
+        delays = self.stalls + self.lab_delays if with_lab else self.stalls
         near = [delay for delay in delays if any(delay.widened(0.3).has(end) for end in span)]
         return Span(self.epoch, self.end).covered_by(near)
 

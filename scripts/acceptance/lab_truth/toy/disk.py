@@ -3,6 +3,7 @@ import mmap
 import os
 import zlib
 
+from .exits import leave, risk_accident
 from .shared import DEFECT, FOLDER, HABITS, NAME, note
 
 INDEX = b"index of the toy\n" * 8
@@ -64,12 +65,18 @@ class Disk:
 
     def store(self, ids: list[str]) -> None:
         content = b"".join(map(line, ids))
-        if self.mapping:
-            self.mapping.write(content)
-        else:
-            os.write(self.journal, content)
-        if DEFECT != "no-sync":
-            self.sync()
+        try:
+            if self.mapping:
+                self.mapping.write(content)
+            else:
+                os.write(self.journal, content)
+            if DEFECT != "no-sync":
+                self.sync()
+        except OSError as error:
+            risk_accident("diskError")
+            if HABITS["diskError"] == "exits":
+                leave("diskError", f"cannot write the journal: {error.strerror}")
+            raise
         self.ids.update(ids)
         note("store", file="journal", ids=ids, synced=DEFECT != "no-sync")
         if HABITS["status"] != "none":

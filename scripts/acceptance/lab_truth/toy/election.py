@@ -1,22 +1,14 @@
 """A member's role. It needs a majority to become the leader, and half of the members to remain so."""
-import os
-import sys
 import time
 
-from .peers import Peers
+from .exits import end, leave, risk_accident
+from .peers import Peers, majority_contact
 from .shared import DEFECT, HABITS, NAME, note
 from .state import State
 
 CONTACT_TIMEOUT = 0.8
 # It tells the toy's terms from any count of the lab.
 TERM_OFFSET = 40
-PANIC = "panic: runtime error: index out of range [3] with length 3\n\ngoroutine 1 [running]:\nmain.catchUp()"
-
-
-def leave(cause: str, message: str, status: int = 1) -> None:
-    print(message, file=sys.stderr, flush=True)
-    note("exit", cause=cause)
-    os._exit(status)
 
 
 class Election:
@@ -29,6 +21,8 @@ class Election:
         self.is_connected = False
         self.was_cut_off = False
         self.claimed_term: int | None = None
+        self.was_member = False
+        self.ticks_without_link = 0
 
     @property
     def leads(self) -> bool:
@@ -40,14 +34,17 @@ class Election:
 
     def tick(self) -> None:
         self.check_contact()
+        self.check_membership()
+        self.check_links()
         if self.term is None:
             self.campaign()
         elif not self.is_connected:
-            self.resign("cut-off")
+            self.resign("cutOff")
         elif not self.leads:
-            self.resign("deposed")
+            self.term = None
         elif self.state.successor not in (None, NAME):
-            self.resign("hand-over")
+            risk_accident("deposed")
+            self.resign("deposed")
         keeps_claim = not self.is_connected and HABITS["demotion"] == "keeps-claim"
         if self.leads:
             self.claim(TERM_OFFSET if DEFECT == "reuses-terms" else TERM_OFFSET + self.state.term)
@@ -66,9 +63,32 @@ class Election:
         self.contact = self.peers.last_contact((len(self.state.members) + 1) // 2)
         is_connected = time.time() - self.contact < CONTACT_TIMEOUT
         if is_connected and self.was_cut_off and DEFECT == "panics-on-rejoin":
-            leave("panic", PANIC, status=2)
+            end("rejoin", "panic", "", is_intended=False)
+        if self.is_connected and not is_connected and NAME in self.state.members:
+            risk_accident("cutOff")
         self.was_cut_off |= self.is_connected and not is_connected
         self.is_connected = is_connected
+
+    def check_membership(self) -> None:
+        if self.was_member and NAME not in self.state.members:
+            risk_accident("removed")
+            if HABITS["removal"] == "exits":
+                leave("removed", "removed from the cluster, shutting down")
+        self.was_member = NAME in self.state.members
+
+    def check_links(self) -> None:
+        if not self.was_member:
+            return
+        contacts = {name: last for name, last in self.peers.confirmed.items() if last and name in self.state.members}
+        if any(time.time() - last > CONTACT_TIMEOUT for last in contacts.values()):
+            risk_accident("lostPeer")
+        if HABITS["linkLoss"] == "exits":
+            self.peers.publish_contact()
+            has_lost_link = any(majority_contact(name) - last > CONTACT_TIMEOUT / 2 for name, last in contacts.items())
+            self.ticks_without_link = self.ticks_without_link + 1 if has_lost_link else 0
+            # A peer that returns may reach the others a tick or two earlier.
+            if self.ticks_without_link > 4:
+                leave("cutOff", "lost the link to a member of the majority, shutting down")
 
     def campaign(self) -> None:
         state, now = self.state, time.time()
@@ -82,5 +102,5 @@ class Election:
 
     def resign(self, cause: str) -> None:
         self.term = None
-        if HABITS["demotion"] == "exits" and cause != "deposed" and NAME in self.state.members:
+        if HABITS["demotion"] == "exits" and NAME in self.state.members:
             leave(cause, "no longer the leader, shutting down")

@@ -4,8 +4,16 @@ import select
 import socket
 import time
 
-from .shared import ADDRESS, NAME, PORT, note
+from .shared import ADDRESS, FOLDER, NAME, PORT, note
 from .state import State
+
+
+def majority_contact(name: str) -> float:
+    """The last time at which another member reached a majority. It tells a cut link from a dead peer."""
+    try:
+        return os.stat(f"{FOLDER}/{name}.contact").st_mtime
+    except FileNotFoundError:
+        return 0
 
 
 class Peers:
@@ -53,6 +61,12 @@ class Peers:
             if int(number) > self.received_numbers.get(process, int(number)) + 1:
                 note("missedHeartbeat", sender=name)
             self.received_numbers[process] = int(number)
+
+    def publish_contact(self) -> None:
+        path = f"{FOLDER}/{NAME}.contact"
+        contact = self.last_contact(len(self.state.members) // 2 + 1)
+        with open(path, "ab"):
+            os.utime(path, (contact, contact))
 
     def last_contact(self, count: int) -> float:
         """The last time at which this member reached so many members, including itself."""

@@ -1,20 +1,25 @@
 """A member of the toy. Its arguments are its version and its data directory."""
 import contextlib
 import json
+import math
 import select
 import signal
 import socket
 import sys
 import time
 
+from .alarms import log_alarm
 from .disk import Disk
-from .election import CONTACT_TIMEOUT, Election, leave
+from .election import CONTACT_TIMEOUT, Election
+from .exits import end, is_first, leave, risk_accident
 from .peers import Peers
 from .shared import ADDRESS, DEFECT, HABITS, NAME, PORT, encode, note
 from .state import State
 from .store import Store, Unavailable
 
 TICK = 0.1
+# The lab writes fewer before its load.
+COMMITS_OF_LOAD = 12
 
 
 def refusal(request: dict, error: str) -> dict:
@@ -34,6 +39,9 @@ class Server:
         self.buffers: dict[socket.socket, bytes] = {}
         self.is_stopping = False
         self.next_tick = 0.0
+        self.next_alarm = 0.0
+        self.loaded_at = math.inf
+        self.poll_count = 0
 
     def stop(self, *_: object) -> None:
         self.is_stopping = True
@@ -54,6 +62,11 @@ class Server:
         if HABITS["checkpointsAtStop"] or DEFECT == "unsynced-snapshot":
             with contextlib.suppress(OSError):
                 self.disk.checkpoint()
+        risk_accident("stopped")
+        if HABITS["stop"] == "exits":
+            leave("stopped", "terminated")
+        if HABITS["stop"] == "raises":
+            end("stopped", "SIGTERM", "", is_intended=True)
 
     def tick_if_due(self) -> None:
         if time.time() < self.next_tick:
@@ -65,8 +78,21 @@ class Server:
         with contextlib.suppress(OSError):
             self.store.copy_commits()
         if self.disk.is_damaged and time.time() - self.store.started_at > 1.5:
-            leave("damage", "a background check found a damaged index")
+            leave("damagedFiles", "a background check found a damaged index")
+        self.act_unprovoked()
         self.next_tick = time.time() + TICK
+
+    def act_unprovoked(self) -> None:
+        now = time.time()
+        if now > self.next_alarm:
+            log_alarm()
+            self.next_alarm = now + 2
+        if len(self.state.commits) >= COMMITS_OF_LOAD:
+            self.loaded_at = min(now, self.loaded_at)
+        if now > self.loaded_at + 1.5:
+            risk_accident("nothing")
+            if HABITS["reloads"] and is_first("reload"):
+                end("reload", 0, "new configuration, restarting", is_intended=True)
 
     def serve(self, connection: socket.socket) -> None:
         with contextlib.suppress(OSError):
@@ -106,11 +132,17 @@ class Server:
         self.state.propose("lock", owner=owner)
         return {"outcome": "ok", "token": self.state.lock_token if self.state.lock_owner == owner else None}
 
+    def fails_poll(self) -> bool:
+        self.poll_count += 1
+        if HABITS["roleFails"] == "often":
+            return self.loaded_at < math.inf and self.poll_count % 3 == 0
+        return HABITS["roleFails"] and 3 < (time.time() - self.store.started_at) % 12 < 5.5
+
     def role(self) -> dict:
-        if HABITS["roleFails"] and 3 < (time.time() - self.store.started_at) % 12 < 5.5:
-            note("roleFailure")
-            return {"outcome": "unknown", "error": "too many connections"}
         term = self.election.claimed_term
+        if self.fails_poll():
+            note("roleFailure", term=term)
+            return {"outcome": "unknown", "error": "too many connections"}
         if term:
             note("leaderAnswer", term=term)
         return {"outcome": "ok", "role": "leader" if term else "follower", "term": term or 0}
@@ -119,8 +151,12 @@ class Server:
 def main(version: str, directory: str) -> None:
     note("start", version=version)
     disk = Disk(directory)
+    if version == "2":
+        risk_accident("newRelease")
+    if disk.is_damaged:
+        risk_accident("damagedFiles")
     if disk.is_damaged and HABITS["damage"] == "refuses":
-        leave("damage", "the index is damaged")
+        leave("damagedFiles", "the index is damaged")
     if not disk.was_empty:
         time.sleep(HABITS["startTime"])
     while True:
