@@ -108,7 +108,7 @@ def check_recoveries(run: Run) -> Iterator[Disagreement]:
         least, most = figures.recovery(run, step)
         shortest, longest = (Span(step.span.end, min(run.end, step.span.end + length)) for length in (least, most))
         if reported.most < least - allowance(run, shortest, bool(bounds), OUTAGE_TOLERANCE):
-            yield Disagreement("recovery-too-short", f"no write succeeded for {least:.2f} s after "
+            yield Disagreement("recovery-too-short", f"it took at least {least:.2f} s after "
                                f"{step.report['fault']}, and the lab allows {reported.most:.2f} s")
         if reported.least > most + allowance(run, longest, bool(bounds), OUTAGE_TOLERANCE):
             yield Disagreement("recovery-too-long", f"all worked {most:.2f} s after {step.report['fault']}, "

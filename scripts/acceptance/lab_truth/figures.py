@@ -123,9 +123,12 @@ def recovery(run: Run, step: ReportedStep) -> Bounds:
     heal = Span(step.span.start if step.is_operation else run.span(step.report["requested"]).end, step.span.end)
     first = next((request.span.end for request in run.truth.requests
                   if request.writes and request.is_ok and request.span.end > heal.start - TICK / 2), run.load.end)
-    wait = Span(heal.end, min(first, run.observed.end))
+    ready = quorum.ready_times(run, step) if step.kind in ("kill", "stop", "restart", "power-loss") else []
+    earliest = [time for time in ready if time < run.observed.end]
     # Between the requests of a working cluster, nobody waits.
-    has_waited = any(outage.overlaps(wait) for outage in outages(run, of_writes=True))
+    if any(outage.overlaps(Span(heal.end, first)) for outage in outages(run, of_writes=True)):
+        earliest.append(min(first, run.observed.end))
+    least = quorum.least_counted(run, Span(heal.end, max(earliest, default=heal.end)))
     later = [request for request in run.requests
              if request.is_acknowledged and request.span.start > heal.end + TICK and run.has_reached_lab(request)]
     ends = [next((request.span.end for request in later if request.writes), math.inf)]
@@ -133,7 +136,7 @@ def recovery(run: Run, step: ReportedStep) -> Bounds:
         # Its first read or its first write may count as its answer.
         firsts = {bool(request.writes): request.span.end for request in reversed(later) if request.member == member}
         ends.append(max(firsts.values(), default=math.inf))
-    return Bounds(quorum.least_counted(run, wait) if has_waited else 0, max(ends) - heal.start)
+    return Bounds(least, max(ends) - heal.start)
 
 
 def longest_recovery(run: Run) -> Bounds:

@@ -11,16 +11,18 @@ SILENCING_KINDS = ("kill", "stop", "pause", "power-loss", "isolate", "blackhole"
 STEP_MARGIN = 0.2
 
 
-def with_heal(run: Run, step: ReportedStep) -> Span:
-    """A step lasts until the members that it starts are ready."""
-    span = step.span.widened(STEP_MARGIN)
-    end = span.end
-    for start in run.truth.events("start", during=span):
+def ready_times(run: Run, step: ReportedStep) -> list[float]:
+    """When each member that a step starts is ready, or the end of the run."""
+    times = []
+    for start in run.truth.events("start", during=step.span.widened(STEP_MARGIN)):
         if start["member"] in step.targets:
             later = run.truth.events("ready", during=Span(start["time"], run.end))
-            ready = next((record["time"] for record in later if record["member"] == start["member"]), run.end)
-            end = max(end, ready + STEP_MARGIN)
-    return Span(span.start, end)
+            times.append(next((record["time"] for record in later if record["member"] == start["member"]), run.end))
+    return times
+
+
+def with_heal(run: Run, step: ReportedStep) -> Span:
+    return Span(step.span.start, max([step.span.end, *ready_times(run, step)])).widened(STEP_MARGIN)
 
 
 def periods(run: Run, spans: list[tuple[Span, ReportedStep]],
