@@ -121,11 +121,15 @@ struct FaultWords {
         return word
     }
 
-    /// All words that are left, as targets; at least one.
+    /// All words that are left, as targets that stand for members; at least one.
     mutating func targets() throws(FaultSyntaxError) -> [Target] {
         guard !self.words.isEmpty else { throw self.error("a target is missing") }
         defer { self.words = [] }
-        return try [Target](parsing: self.words)
+        let targets = try [Target](parsing: self.words)
+        guard !targets.contains(.clients) else {
+            throw self.error("@clients is not valid here: give a member name")
+        }
+        return targets
     }
 
     /// The next word as one end of links.

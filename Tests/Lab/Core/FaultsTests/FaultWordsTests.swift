@@ -2,6 +2,10 @@ import Faults
 import Testing
 
 @Suite struct FaultWordsTests {
+    @Test func `the clients are refused where only members can be hit`() {
+        #expect(throws: FaultSyntaxError.self) { try Fault(parsing: "blackhole @clients") }
+    }
+
     @Test(arguments: [
         ("kill @leader", Fault.kill(.leader, signal: 9)),
         ("kill n1 --signal TERM", .kill(.member("n1"), signal: 15)),

@@ -143,6 +143,10 @@ import Testing
         arguments: [
             ("when: receiving-snapshot, fault: kill n1", "was not met"),
             (
+                "fault: slow-cpu n1 90%, for: 4s}, {at: 1s, when: after write, fault: kill @trigger",
+                "only while the conflicting fault"
+            ),
+            (
                 "when: defragmenting, fault: 'delay n1 1ms --at sync:*.wal#20', for: 30s}, {at: 200ms, fault: defrag n1",
                 "had finished defragmenting"
             ),

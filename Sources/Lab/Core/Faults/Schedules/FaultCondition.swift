@@ -60,4 +60,17 @@ extension Fault {
     package func conflicts(with other: Fault) -> Bool {
         self.rules.conflicts(with: other.rules) || other.rules.conflicts(with: self.rules)
     }
+
+    /// Whether they conflict, and are not known to hit different members.
+    package func mayCollide(with other: Fault) -> Bool {
+        guard self.conflicts(with: other) else { return false }
+        guard let own = self.exactMembers, let others = other.exactMembers else { return true }
+        return own.contains(where: others.contains)
+    }
+
+    /// Nil if it has a role as a target, or acts on links or on the whole cluster.
+    private var exactMembers: [String]? {
+        let names = self.targets.names
+        return self.link == nil && !names.isEmpty && names.count == self.targets.count ? names : nil
+    }
 }

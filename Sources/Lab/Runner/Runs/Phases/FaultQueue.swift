@@ -6,9 +6,14 @@ import Synchronization
 /// Otherwise a busy machine would kill a member that is still down, or two members where the schedule
 /// kills one at a time. Faults are known by their index in the schedule.
 final class FaultQueue: Sendable {
+    private struct Entry {
+        let index: Int
+        var fault: Fault
+    }
+
     private let steps: [ScheduledFault]
-    /// The faults that wait or are in force, in the order in which they came.
-    private let entries = Mutex<[Int]>([])
+    /// The faults that wait or are in force, in the order in which they came, with their targets as far as known.
+    private let entries = Mutex<[Entry]>([])
     /// The moments at which faults were started or skipped.
     private let starts = Mutex<[Int: ContinuousClock.Instant]>([:])
     private let missed = Mutex<[Int]>([])
@@ -18,15 +23,28 @@ final class FaultQueue: Sendable {
     }
 
     func enter(_ index: Int) {
-        self.entries.withLock { $0.append(index) }
+        self.entries.withLock { $0.append(Entry(index: index, fault: self.steps[index].fault)) }
     }
 
-    /// Enters a fault only if it would not have to wait.
-    func enterIfClear(_ index: Int) -> Bool {
+    /// Enters a fault unless it would have to wait; then it returns the step that is in the way.
+    func tryToEnter(_ index: Int, trigger: String? = nil) -> ScheduledFault? {
+        let fault = self.steps[index].fault
+        let entry = Entry(index: index, fault: trigger.map(fault.triggered(by:)) ?? fault)
+        return self.entries.withLock { entries in
+            if let obstacle = entries.first(where: { self.areApart($0, entry) }) {
+                return self.steps[obstacle.index]
+            }
+            entries.append(entry)
+            return nil
+        }
+    }
+
+    /// Notes the members that a fault has hit, so that it holds up no fault on others.
+    func note(_ record: FaultRecord, of index: Int) {
+        guard record.fault.link == nil else { return }
         self.entries.withLock { entries in
-            guard !entries.contains(where: { self.areApart($0, index) }) else { return false }
-            entries.append(index)
-            return true
+            guard let position = entries.firstIndex(where: { $0.index == index }) else { return }
+            entries[position].fault = record.fault.aimed(at: record.resolved.map(Target.member))
         }
     }
 
@@ -34,7 +52,10 @@ final class FaultQueue: Sendable {
     func isClear(_ index: Int) -> Bool {
         !self.awaitsCrashPoint(index)
             && self.entries.withLock { entries in
-                !entries.prefix { $0 != index }.contains { self.areApart($0, index) }
+                guard let own = entries.firstIndex(where: { $0.index == index }) else {
+                    return true
+                }
+                return !entries[..<own].contains { self.areApart($0, entries[own]) }
             }
     }
 
@@ -69,15 +90,17 @@ final class FaultQueue: Sendable {
 
     func leave(_ index: Int) {
         self.noteStart(of: index)
-        self.entries.withLock { $0.removeAll { $0 == index } }
+        self.entries.withLock { $0.removeAll { $0.index == index } }
     }
 
-    private func areApart(_ one: Int, _ other: Int) -> Bool {
-        if abs(one - other) == 1, self.isTrigger(max(one, other)) { return false }
-        let (one, other) = (self.steps[one], self.steps[other])
+    private func areApart(_ first: Entry, _ second: Entry) -> Bool {
+        if abs(first.index - second.index) == 1, self.isTrigger(max(first.index, second.index)) {
+            return false
+        }
+        let (one, other) = (self.steps[first.index], self.steps[second.index])
         // The time of a step with a condition is not known in advance.
         if one.condition != nil || other.condition != nil {
-            return one.fault.conflicts(with: other.fault)
+            return first.fault.mayCollide(with: second.fault)
         }
         return Self.ends(one, before: other) || Self.ends(other, before: one)
     }

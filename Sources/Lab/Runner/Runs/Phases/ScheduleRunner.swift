@@ -102,17 +102,23 @@ final class ScheduleRunner: Sendable {
         self.recorder.record(delay)
     }
 
-    /// Injects a fault when its condition is met while no conflicting fault is active.
+    /// Injects a fault when its condition is met while no conflicting fault is active on its members.
     private func run(_ index: Int, when condition: FaultCondition, start: Int64) async {
         let step = self.schedule.steps[index]
         defer { self.queue.leave(index) }
         // Reads after the condition is met would miss its moment.
         await self.interimReads.read(before: step.fault)
         var watcher = ConditionWatcher(condition, in: self.session)
+        var heldBack: String?
         while self.recorder.clock.now < start + self.duration {
             guard !self.board.endsEarly, (try? await Task.sleep(for: .milliseconds(3))) != nil
             else { return }
-            guard let member = watcher.member(), self.queue.enterIfClear(index) else { continue }
+            guard let member = watcher.member() else { continue }
+            if let obstacle = self.queue.tryToEnter(index, trigger: member) {
+                heldBack =
+                    "\(member) met its condition only while the conflicting fault \"\(obstacle.fault)\" was active"
+                continue
+            }
             self.recorder.note("\(member) met the condition \"\(condition)\"")
             let due = self.recorder.clock.now
             let ending = Task { [watcher] in await watcher.lastActivity(of: member) }
@@ -133,10 +139,13 @@ final class ScheduleRunner: Sendable {
             }
             return
         }
-        guard !step.isOptional else { return self.skip(step, because: "its condition was not met") }
+        guard !step.isOptional else {
+            return self.skip(step, because: heldBack ?? "its condition was not met")
+        }
         self.session.doubt(
             .faultNotInjected,
-            "The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met."
+            heldBack.map { "The fault \"\(step.fault)\" was not injected, because \($0)." }
+                ?? "The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met."
         )
     }
 
@@ -251,7 +260,7 @@ final class ScheduleRunner: Sendable {
         var isLed = false
         let isDue = await self.waits(until: begin + limit) {
             isLed = !self.board.snapshot.leader.isEmpty
-            return isLed && self.queue.enterIfClear(index)
+            return isLed && self.queue.tryToEnter(index) == nil
         }
         if isDue {
             // The board may still show a leader that is gone.
@@ -332,6 +341,7 @@ final class ScheduleRunner: Sendable {
             self.board.note(injection: fault, ofStep: index)
             defer { self.board.note(injection: nil, ofStep: index) }
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
+            self.queue.note(record, of: index)
             await self.events.take(record)
             if step.isDuringFaults == true,
                 !record.beganUnderFault(among: self.board.snapshot.faults)
