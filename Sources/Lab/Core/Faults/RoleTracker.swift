@@ -48,7 +48,7 @@ package struct RoleTracker: Sendable {
     package var systemTerm: Int64? { self.leader.flatMap { self.systemTerms[$0] } }
 
     /// Whether a failed role command is this system's way to say "follower".
-    private var failsOnFollowers: Bool { self.hasFailedBesideLeader && !self.printsOtherRoles }
+    package var failsOnFollowers: Bool { self.hasFailedBesideLeader && !self.printsOtherRoles }
 
     package static func isLeader(_ role: String) -> Bool {
         ["leader", "primary", "master"].contains(role.lowercased())

@@ -6,9 +6,8 @@ extension LeaderClaim: RunEvent {
     package static let eventName = "claim"
 
     package init?(_ event: LabEvent) {
-        guard let member = event["member"], let since: Int64 = event.number("since"),
-            let until: Int64 = event.number("until"),
-            [since, until].allSatisfy(History.times.contains)
+        guard let member = event["member"], let since = event.instant("since"),
+            let until = event.instant("until")
         else { return nil }
         self.init(
             member: member.escapingControls,
@@ -18,6 +17,9 @@ extension LeaderClaim: RunEvent {
             until: until
         )
         self.hasEnded = event.flag("ended")
+        self.after = event.instant("after")
+        self.before = event.instant("before")
+        self.followedAt = event.instant("followed")
     }
 
     package var fields: [LabEvent.Field] {
@@ -25,6 +27,41 @@ extension LeaderClaim: RunEvent {
             "member": self.member, "service": self.service.isEmpty ? nil : self.service,
             "term": self.term,
             "since": self.since, "until": self.until, "ended": self.hasEnded,
+            "after": self.after, "before": self.before, "followed": self.followedAt,
         ])
+    }
+}
+
+/// The event `failedPolls` replaces an earlier one with the same member and `since`.
+extension FailedPolls: RunEvent {
+    package static let eventName = "failedPolls"
+
+    package init?(_ event: LabEvent) {
+        guard let member = event["member"], let after = event.instant("after"),
+            let since = event.instant("since")
+        else { return nil }
+        self.init(
+            member: member.escapingControls,
+            service: event["service"]?.escapingControls ?? "",
+            after: after,
+            since: since
+        )
+        self.until = event.instant("until")
+        self.before = event.instant("before")
+    }
+
+    package var fields: [LabEvent.Field] {
+        .present([
+            "member": self.member, "service": self.service.isEmpty ? nil : self.service,
+            "after": self.after, "since": self.since, "until": self.until, "before": self.before,
+        ])
+    }
+}
+
+extension LabEvent {
+    /// A time on the run's clock; nil if it is missing or out of range.
+    fileprivate func instant(_ name: String) -> Int64? {
+        guard let time: Int64 = self.number(name), History.times.contains(time) else { return nil }
+        return time
     }
 }

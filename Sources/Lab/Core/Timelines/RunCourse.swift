@@ -150,7 +150,7 @@ package struct RunCourse: Sendable {
         self.catchUps = catchUps
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
-        self.claims = LeaderClaims(in: history, timeline, faults: faults)
+        self.claims = LeaderClaims(in: history, timeline, faults: faults, until: duration)
         self.program = program
         self.lateness = lateness
         guard !faults.isEmpty else { return }

@@ -74,6 +74,7 @@ actor LiveBoard: BoardSource {
         do {
             for try await event in events {
                 if case .claim = event { continue }
+                if case .failedPolls = event { continue }
                 if case .service(let line) = event, line.kind == .status { continue }
                 self.journal.take(event, now: MonotonicClock.now())
                 self.log.append(event.sentence, of: "")

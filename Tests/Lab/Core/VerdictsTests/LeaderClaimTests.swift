@@ -17,25 +17,55 @@ import Verdicts
     }
 
     /// Polls of 10 ms, every 200 ms.
+    private mutating func poll(
+        _ member: String,
+        _ time: ClosedRange<Int64>,
+        service: String = "db",
+        _ answer: (Int64) -> ClaimTracker.Answer
+    ) {
+        var tracker = ClaimTracker()
+        for time in stride(from: time.lowerBound, through: time.upperBound, by: 200) {
+            let (start, end) = (time * Self.millisecond, (time + 10) * Self.millisecond)
+            let reports = tracker.take(
+                answer(time),
+                from: member,
+                of: service,
+                start: start,
+                end: end
+            )
+            for report in reports {
+                switch report {
+                case .claim(let claim): self.history.events.append(claim.event(at: end))
+                case .failedPolls(let polls): self.history.events.append(polls.event(at: end))
+                }
+            }
+        }
+    }
+
     private mutating func claim(
         _ member: String,
         term: Int64? = nil,
         _ time: ClosedRange<Int64>,
         service: String = "db"
     ) {
-        var tracker = ClaimTracker()
-        let polls = stride(from: time.lowerBound, through: time.upperBound, by: 200).map {
-            LeaderClaim(
-                member: member,
-                service: service,
-                term: term,
-                since: ($0 + 10) * Self.millisecond,
-                until: $0 * Self.millisecond
-            )
+        self.poll(member, time.lowerBound - 200...time.upperBound + 200, service: service) {
+            time.contains($0) ? .leads(term: term) : .follows
         }
-        for poll in polls + [nil] {
-            self.history.events += tracker.take(poll, from: member).map { $0.event(at: $0.until) }
-        }
+    }
+
+    private mutating func step(_ text: String, on member: String, _ time: Range<Int64>) throws {
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: text),
+            resolved: [member],
+            requestedStart: time.lowerBound * Self.millisecond,
+            requestedEnd: time.upperBound * Self.millisecond
+        )
+        self.history.events += record.events
+    }
+
+    private func overlapStatus(limit: Int64) -> RunStatus? {
+        self.judgement(limit: limit).results.first { $0.name == .leaderOverlap }?.status
     }
 
     private func judgement(limit: Int64? = nil) -> Judgement {
@@ -139,6 +169,86 @@ import Verdicts
         self.claim("db1", 0...10_000)
         self.claim("db2", 3_000...4_000)
         #expect(self.judgement().course.claims.overlaps.count == 1)
+    }
+
+    @Test mutating func `a violated limit states its overlap once`() {
+        self.claim("db1", term: 1, 0...4_000)
+        self.claim("db2", term: 2, 2_990...6_000)
+        let verdict = self.judgement(limit: 0)
+        #expect(verdict.evidence.contains("both claimed"))
+        #expect(!verdict.remarks.contains(verdict.evidence))
+    }
+
+    @Test(arguments: [false, true])
+    mutating func `a limit between the bounds of an overlap is undecided`(isOld: Bool) {
+        self.claim("db1", term: 1, 0...4_000)
+        self.claim("db2", term: 2, 2_990...6_000)
+        for index in self.history.events.indices where isOld {
+            let event = self.history.events[index]
+            guard event.name == LeaderClaim.eventName, var claim = LeaderClaim(event) else {
+                continue
+            }
+            (claim.after, claim.before, claim.followedAt) = (nil, nil, nil)
+            self.history.events[index] = claim.event(at: event.time)
+        }
+        #expect([900, 1_200, 1_500].map(self.overlapStatus) == [.violated, .inconclusive, .holds])
+    }
+
+    @Test mutating func `failed polls do not divide an overlap into harmless parts`() throws {
+        self.claim("db1", 0...10_000)
+        self.poll("db2", 0...10_000) { time in
+            guard (2_000...6_000).contains(time) else { return .follows }
+            return time % 1_000 == 600 ? .failed : .leads(term: nil)
+        }
+        let all = self.judgement().course.claims.overlapBounds
+        let bounds = try #require(all.first)
+        #expect(all.count == 1 && bounds.isWidenedByFailedPoll)
+        #expect([bounds.least, bounds.most].map { $0 / Self.millisecond } == [590, 4_410])
+        #expect(self.overlapStatus(limit: 1_000) == .inconclusive)
+    }
+
+    @Test(arguments: [
+        ("isolate db2", RunStatus.inconclusive), ("pause db2", .holds), ("kill db2", .holds),
+        ("stop db2", .holds), ("remove db2", .holds),
+    ])
+    mutating func `failed polls may hide a leader, unless the lab stopped that member`(
+        step: String,
+        status: RunStatus
+    ) throws {
+        self.claim("db1", 0...10_000)
+        try self.step(step, on: "db2", 2_050..<5_000)
+        // A new process needs a while to answer.
+        let failures: ClosedRange<Int64> = 2_000...(step == "pause db2" ? 5_000 : 7_000)
+        self.poll("db2", 0...10_000) { failures.contains($0) ? .failed : .follows }
+        #expect(self.overlapStatus(limit: 0) == status)
+    }
+
+    @Test mutating func `a hand-over between two polls is no overlap`() {
+        self.poll("db1", 0...8_000) { time in
+            if time == 4_000 { return .failed }
+            return time < 4_000 ? .leads(term: 1) : .follows
+        }
+        self.claim("db2", term: 2, 3_850...8_000)
+        #expect(self.overlapStatus(limit: 0) == .holds)
+    }
+
+    @Test(arguments: [false, true])
+    mutating func `a new member is a second leader only after it was seen in the cluster`(
+        claimsAgain: Bool
+    ) throws {
+        self.claim("db1", term: 1, 0...10_000)
+        try self.step("add db4", on: "db4", 1_000..<1_200)
+        self.history.events.append(
+            MemberStateEvent(.started, of: "db4").event(at: 1_050 * Self.millisecond)
+        )
+        self.poll("db4", 1_100...10_000) { time in
+            if time == 1_700 { return .failed }
+            let leads = (1_300...2_500).contains(time) || claimsAgain && time > 6_000
+            return leads ? .leads(term: 1) : .follows
+        }
+        let verdict = self.judgement()
+        #expect(verdict.outcome.violations.map(\.kind) == (claimsAgain ? [.twoLeaders] : []))
+        #expect(verdict.course.claims.overlaps.count == (claimsAgain ? 1 : 0))
     }
 
     @Test mutating func `the term of etcd's status alone proves no second leader`() {

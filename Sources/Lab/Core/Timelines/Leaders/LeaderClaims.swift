@@ -16,9 +16,12 @@ package struct LeaderClaims: Sendable {
     package let all: [LeaderClaim]
     /// Those without the claims of a member that is joining, and may lead a cluster of its own until then.
     package let ofMembers: [LeaderClaim]
+    /// Those that the polls prove.
     package private(set) var overlaps: [Overlap] = []
+    /// The lengths of those, and of the overlaps that failed polls could hide, in order of time.
+    package private(set) var overlapBounds: [OverlapBounds] = []
 
-    init(in history: History, _ timeline: RunTimeline, faults: [FaultRecord]) {
+    init(in history: History, _ timeline: RunTimeline, faults: [FaultRecord], until end: Int64) {
         let start = timeline.start(of: .load) ?? 0
         var claims: [LeaderClaim] = []
         var latest: [String: Int] = [:]
@@ -32,19 +35,26 @@ package struct LeaderClaims: Sendable {
                 claims.append(claim)
             }
         }
-        self.all = claims.filter { !$0.hasEnded || $0.until >= start }.sorted {
+        let all = claims.filter { !$0.hasEnded || $0.until >= start }.sorted {
             $0.since < $1.since
         }.map { claim in
             var claim = claim
             if history.hasEtcdAPI, !Self.confirmsTerm(of: claim, history) { claim.term = nil }
             return claim
         }
-        let joins = faults.filter { $0.fault.has(.rejoins) }
-        self.ofMembers = self.all.filter { claim in
-            !joins.contains { Self.isMade(claim, whileJoiningIn: $0, history) }
-        }
+        let joins = all.map { Self.endOfJoin(before: $0, faults: faults, history) }
+        self.all = all
+        self.ofMembers = zip(all, joins).filter { $1 == nil }.map(\.0)
+        // A new member that takes over a vacant role, or never gives its own up, competes with later leaders.
+        let rivals = zip(all, joins).filter { claim, join in
+            guard let join else { return true }
+            let isOpposed = all.contains {
+                $0.service == claim.service && $0.since < claim.since && claim.since < $0.until
+            }
+            return claim.until >= join && (!isOpposed || claim.until >= timeline.loadEnd)
+        }.map(\.0)
         var open: [LeaderClaim] = []
-        for claim in self.ofMembers {
+        for claim in rivals {
             open.removeAll { $0.until <= claim.since }
             for other in open where other.service == claim.service && other.since < claim.until {
                 let since = max(start, claim.since)
@@ -58,19 +68,36 @@ package struct LeaderClaims: Sendable {
             }
             open.append(claim)
         }
+        guard hasLeaders else { return }
+        let possible = PossibleClaims(
+            rivals,
+            in: history,
+            timeline,
+            faults: faults,
+            during: start..<max(start, end)
+        )
+        self.overlapBounds = possible.bounds(of: self.overlaps)
     }
 
+    /// The end of the operation by which a claimant joins; nil if it has had another role since then.
+    ///
     /// A member begins to join when the operation starts it; its old process was a full member.
-    private static func isMade(
-        _ claim: LeaderClaim,
-        whileJoiningIn operation: FaultRecord,
+    private static func endOfJoin(
+        before claim: LeaderClaim,
+        faults: [FaultRecord],
         _ history: History
-    ) -> Bool {
-        guard operation.resolved.contains(claim.member),
-            [claim.since, claim.until].allSatisfy(operation.window(until: .max).contains),
-            let start = history.firstStart(of: claim.member, by: operation)
-        else { return false }
-        return start <= claim.since
+    ) -> Int64? {
+        // An older history does not record other roles, so the poll before a claim counts as one.
+        let assumed = claim.after == nil ? claim.since - 2 * history.pollInterval : .min
+        return faults.lazy.compactMap { operation -> Int64? in
+            let end = operation.window(until: .max).upperBound
+            guard operation.fault.has(.rejoins), operation.resolved.contains(claim.member),
+                claim.followedAt ?? assumed < end,
+                let start = history.firstStart(of: claim.member, by: operation),
+                start <= claim.since
+            else { return nil }
+            return end
+        }.max()
     }
 
     /// etcd reports the term of its last applied entry, which is its own only if a new write has that term too.

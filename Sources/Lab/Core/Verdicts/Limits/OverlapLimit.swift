@@ -1,7 +1,7 @@
 import Histories
 import Timelines
 
-/// Limits the time for which the polls show two members of one service as leaders.
+/// Limits the time for which two members of one service claim to lead.
 struct OverlapLimit: Checker {
     let name = CheckName.leaderOverlap
     let limit: Int64
@@ -16,18 +16,20 @@ struct OverlapLimit: Checker {
                 ifNone: "No member was seen to claim the leader's role."
             )
         ]
-        guard let longest = course.claims.overlaps.max(by: { $0.time.count < $1.time.count }) else {
-            return .met(evidence, observed: .nothing)
+        let all = course.claims.overlapBounds
+        guard let surest = all.max(by: { $0.least < $1.least }),
+            let widest = all.max(by: { $0.most < $1.most })
+        else { return .met(evidence, observed: .nothing) }
+        if surest.least > self.limit {
+            return .violated(
+                "Two members claimed to lead for longer than the limit.",
+                witness: surest.sentence(on: course.clock),
+                observed: .preciseTime(surest.least, isLowerBound: true),
+                evidence: evidence
+            )
         }
-        let length = Int64(longest.time.count)
-        let observed = ExpectationResult.Observation.preciseTime(length, isLowerBound: true)
-        // The polls prove that an overlap was longer than this.
-        guard length >= self.limit else { return .met(evidence, observed: observed) }
-        return .violated(
-            "Two members claimed to lead for longer than the limit.",
-            witness: longest.sentence(on: course.clock),
-            observed: observed,
-            evidence: evidence
-        )
+        let observed = ExpectationResult.Observation.timeRange(from: surest.least, to: widest.most)
+        guard widest.most > self.limit else { return .met(evidence, observed: observed) }
+        return .undecided(widest.doubt(on: course.clock), observed: observed, evidence: evidence)
     }
 }

@@ -50,16 +50,16 @@ package struct MemberObservation: Codable, Hashable, Sendable {
         self.isReachable = isReachable
     }
 
-    /// Nil unless it reports that it leads.
-    func claim(in service: String?, askedAt start: Int64) -> LeaderClaim? {
-        guard self.role.map(RoleTracker.isLeader) ?? self.claimsToLead else { return nil }
-        let term = self.role == nil ? Int64(clamping: self.term) : self.systemTerm
-        return LeaderClaim(
-            member: self.member,
-            service: service ?? "",
-            term: term,
-            since: self.time,
-            until: start
-        )
+    /// What it says about a claim to lead, if it comes from a store with etcd's API.
+    var storeClaim: ClaimTracker.Answer {
+        guard self.isReachable else { return self.isRefused ? .down : .failed }
+        return self.claimsToLead ? .leads(term: Int64(clamping: self.term)) : .follows
+    }
+
+    /// The same for a member of a service whose roles that tracker follows.
+    func systemClaim(among roles: RoleTracker) -> ClaimTracker.Answer {
+        guard self.isReachable else { return self.isRefused ? .down : .failed }
+        guard let role = self.role else { return roles.failsOnFollowers ? .follows : .failed }
+        return RoleTracker.isLeader(role) ? .leads(term: self.systemTerm) : .follows
     }
 }

@@ -68,7 +68,7 @@ package final class Observer: Sendable {
     private let probe: Probe
     /// The service of a system that `leader` refers to.
     private let mainService: String?
-    private let claimBroadcast = Broadcast<LeaderClaim>()
+    private let claimBroadcast = Broadcast<ClaimTracker.Report>()
     private let state: Mutex<State>
     private let broadcast = Broadcast<LeaderChange>()
     private let catchUpBroadcast = Broadcast<CatchUp>()
@@ -110,13 +110,14 @@ package final class Observer: Sendable {
     /// Adopts a changed roster, and starts polling its members.
     package func follow(_ members: [ResolvedMember]) {
         self.state.withLock { state in
-            let before = state.members.map(\.name)
             let names = members.map(\.name)
-            for name in before where !names.contains(name) {
+            let now = MonotonicClock.now()
+            for member in state.members where !names.contains(member.name) {
+                let name = member.name
                 state.tasks.removeValue(forKey: name)?.cancel()
                 state.observations[name] = nil
                 state.roles?.take(.down, from: name)
-                state.claims.take(nil, from: name).forEach(self.claimBroadcast.send)
+                self.trackClaim(.down, of: member, start: now, end: now, in: &state)
             }
             state.members = members
             state.tracker.follow(names)
@@ -205,7 +206,7 @@ package final class Observer: Sendable {
     }
 
     /// The reports of `ClaimTracker` from now on.
-    package func claims() -> AsyncStream<LeaderClaim> { self.claimBroadcast.listen() }
+    package func claims() -> AsyncStream<ClaimTracker.Report> { self.claimBroadcast.listen() }
 
     /// The leader of a service of a system; nil if it has none.
     package func leader(of service: String) -> String? {
@@ -257,9 +258,9 @@ package final class Observer: Sendable {
                 observation.clusterID = state.observations[observation.member]?.clusterID
             }
             let previous = state.observations.updateValue(observation, forKey: observation.member)
-            if let old = previous?.process, let new = observation.process, old != new {
+            if let previous, let old = previous.process, let new = observation.process, old != new {
                 self.trackRole(.down, of: member, askedAt: nil, in: &state)
-                state.claims.take(nil, from: member.name).forEach(self.claimBroadcast.send)
+                self.trackClaim(.down, of: member, start: previous.time, end: start, in: &state)
             }
             if state.stopping.contains(observation.member) { observation.isRefused = false }
             let census = self.census(of: state)
@@ -272,10 +273,17 @@ package final class Observer: Sendable {
             }
             for new in news { state.tracker.take(Self.answer(new, in: census), from: new.member) }
             self.trackRole(Self.role(in: observation), of: member, askedAt: start, in: &state)
-            let claim =
-                census.foreign.contains(observation)
-                ? nil : observation.claim(in: member.service, askedAt: start)
-            state.claims.take(claim, from: member.name).forEach(self.claimBroadcast.send)
+            let roles =
+                member.service == self.mainService
+                ? state.roles : member.service.flatMap { state.otherRoles[$0] }
+            let claim = roles.map(observation.systemClaim) ?? observation.storeClaim
+            self.trackClaim(
+                census.foreign.contains(observation) ? .down : claim,
+                of: member,
+                start: start,
+                end: observation.time,
+                in: &state
+            )
             var leader = LeaderChange(
                 time: MonotonicClock.now(),
                 member: state.roles?.leader ?? state.tracker.leader ?? "",
@@ -294,6 +302,18 @@ package final class Observer: Sendable {
             // Under the lock, so that a change cannot overtake the one before it.
             self.broadcast.send(leader)
         }
+    }
+
+    private func trackClaim(
+        _ answer: ClaimTracker.Answer,
+        of member: ResolvedMember,
+        start: Int64,
+        end: Int64,
+        in state: inout State
+    ) {
+        let service = member.service ?? ""
+        state.claims.take(answer, from: member.name, of: service, start: start, end: end)
+            .forEach(self.claimBroadcast.send)
     }
 
     private func trackRole(

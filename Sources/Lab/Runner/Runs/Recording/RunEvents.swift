@@ -69,9 +69,20 @@ actor RunEvents {
                 at: change.time - self.recorder.clock.origin
             )
         case .claim(var claim):
-            claim.since -= self.recorder.clock.origin
-            claim.until -= self.recorder.clock.origin
+            let origin = self.recorder.clock.origin
+            claim.since -= origin
+            claim.until -= origin
+            claim.after? -= origin
+            claim.before? -= origin
+            claim.followedAt? -= origin
             self.recorder.record(claim)
+        case .failedPolls(var polls):
+            let origin = self.recorder.clock.origin
+            polls.after -= origin
+            polls.since -= origin
+            polls.until? -= origin
+            polls.before? -= origin
+            self.recorder.record(polls)
         case .fault(let record): self.take(record)
         case .caughtUp(let catchUp):
             let time = catchUp.time - self.recorder.clock.origin

@@ -86,6 +86,8 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
     case caughtUp(CatchUp)
     /// A member still claims to lead, or no longer does. It comes every second, so logs leave it out.
     case claim(LeaderClaim)
+    /// The polls of a member's role have begun or ceased to fail. Logs leave it out.
+    case failedPolls(FailedPolls)
     /// The members or their stores changed, at that time of the monotonic clock.
     case roster(ResolvedCluster, time: Int64)
     case restore(Restore)

@@ -160,7 +160,14 @@ actor Supervisor {
         let catchUps = self.observer.catchUps()
         let claims = self.observer.claims()
         self.followers.append(
-            Task { for await claim in claims { self.roster.announce(.claim(claim)) } }
+            Task {
+                for await report in claims {
+                    switch report {
+                    case .claim(let claim): self.roster.announce(.claim(claim))
+                    case .failedPolls(let polls): self.roster.announce(.failedPolls(polls))
+                    }
+                }
+            }
         )
         if let reconnections = self.roster.launchers.systemd?.reconnections.listen() {
             // A host ends its faults when it loses the connection.

@@ -16,6 +16,7 @@ package struct SupervisorJournal: Sendable {
 
     func write(_ event: SupervisorEvent) {
         if case .claim = event { return }
+        if case .failedPolls = event { return }
         self.write(event.sentence, about: event.text.member)
     }
 
@@ -54,6 +55,8 @@ extension SupervisorEvent {
             let leader = change.member.isEmpty ? "no leader" : "\(change.member) is the leader"
             return (change.member, leader + (change.reportedTerm.map { " in term \($0)" } ?? ""))
         case .caughtUp(let catchUp): return (catchUp.member, "\(catchUp.member) caught up")
+        case .failedPolls(let polls):
+            return (polls.member, "\(polls.member) did not report its role")
         case .claim(let claim):
             return (
                 claim.member, "\(claim.member) \(claim.hasEnded ? "claimed" : "claims") to lead"
