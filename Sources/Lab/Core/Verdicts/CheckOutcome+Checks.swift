@@ -73,6 +73,29 @@ extension CheckOutcome {
         return remarks
     }
 
+    /// Doubts a run in which an added member of a system never served the requests that its peers serve.
+    mutating func requireAddedMembers(in course: RunCourse) {
+        let history = course.history
+        guard !self.undecided.contains(where: { $0.reason == .noRecovery }) else { return }
+        let voters = course.timeline.voters(at: course.duration)
+        for wanted in [OperationClass.read, .write] {
+            for member in history.addedMembers(dueToServe: wanted)
+            where voters.contains(member) && !course.faults.haveDamaged(member, at: .max) {
+                let index = history.members.firstIndex(of: member)
+                let requests = history.operations.filter {
+                    Int($0.member) == index && history.operationClass($0) == wanted
+                }
+                guard let last = requests.last, !requests.contains(where: { $0.outcome == .ok })
+                else { continue }
+                let error = history.labels[Int(last.error)].escapingControls
+                return self.doubt(
+                    .noRecovery,
+                    "\(member) was added, but unlike its peers it served no \(wanted); the last ended with \"\(error)\"."
+                )
+            }
+        }
+    }
+
     /// Doubts a run with too few successful operations, unless it shows a violation.
     mutating func weigh(_ history: History, least: Int, results: [ExpectationResult]) {
         let end = history.events(of: ProgressEvent.self).last?.time

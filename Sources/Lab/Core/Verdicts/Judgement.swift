@@ -43,7 +43,7 @@ package final class Judgement: Sendable {
         let history = self.course.history
         let holds = self.status == .holds
         var remarks = holds ? [] : self.course.exits.sentences
-        remarks += reviews
+        remarks += reviews.filter { $0 != self.evidence }
         if let discarded = DiscardedData(in: self.course) { remarks.append(discarded.remark) }
         if !holds { remarks += self.caveatSentences }
         remarks += self.advice
@@ -88,6 +88,8 @@ package final class Judgement: Sendable {
         if course.isUnfinished { outcome.append(Undecided.unfinished) }
         outcome.violations +=
             history.events(of: Violation.self).map(\.event) + crashes.outcome.violations
+        let startLimits = StartLimitReview(of: course)
+        if let doubt = startLimits.doubt { outcome.append(doubt) }
         let recorded = history.events(of: Undecided.self).map(\.event)
         outcome.append(
             CheckOutcome(undecided: recorded + crashes.outcome.undecided + pauses.undecided)
@@ -105,8 +107,14 @@ package final class Judgement: Sendable {
         for result in results where result.status == .inconclusive && !lacksAnswers {
             outcome.doubt(.expectation, result.statement)
         }
-        outcome.requireFinalReads(in: history)
-        let excusedReads = outcome.requireReadableReplicas(in: course, model: model)
+        outcome.requireAddedMembers(in: course)
+        var unread = CheckOutcome()
+        unread.requireFinalReads(in: history)
+        let excusedReads = unread.requireReadableReplicas(in: course, model: model)
+        outcome.append(unread)
+        results = results.map {
+            $0.reconciled(with: outcome, unread: unread.undecided, faults: course.faults)
+        }
         let effects = FaultEffects(course.faults)
         if let doubt = effects.doubt { outcome.doubt(.faultNotVerified, doubt) }
         self.course = course
@@ -114,7 +122,8 @@ package final class Judgement: Sendable {
         self.results = results
         self.checks = checks
         self.restores = data.restores
-        self.status = Self.status(of: outcome, results, faults: course.faults)
+        let status = Self.status(of: outcome, results, faults: course.faults)
+        self.status = status
         self.model = model
         self.importedSummary = data.importedSummary
         self.orderCheck = data.name
@@ -124,8 +133,14 @@ package final class Judgement: Sendable {
             hasLostWrites: checks.lostWrites?.isEmpty == false
         )
         let doubts = outcome.undecided.map(\.sentence)
+        // A violated run does not list its doubts.
+        let unstated = [startLimits.doubt?.sentence].compactMap(\.self).filter {
+            status == .violated && !results.map(\.sentence).contains($0)
+        }
+        let limits = unstated + startLimits.remarks
         self.reviews =
-            crashes.remarks + pauses.remarks + effects.remarks.filter { !doubts.contains($0) }
+            limits + crashes.remarks + pauses.remarks
+            + effects.remarks.filter { !doubts.contains($0) }
             + data.remarks + leaders.remarks + excusedReads
     }
 

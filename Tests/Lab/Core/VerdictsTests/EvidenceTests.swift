@@ -200,6 +200,51 @@ import Verdicts
         #expect(results.first { $0.name == .progress }?.status == .inconclusive)
     }
 
+    /// The sample, with more events.
+    private func judge(adding events: [LabEvent]) throws -> Judgement {
+        var history = try HistoryReader.read(Array(Self.sample.utf8))
+        history.events += events
+        let held = try #require(Expectations.recorded(in: history)).expectations
+        return Judgement(of: history, held: held)
+    }
+
+    @Test(arguments: [Undecided.Reason.noRecovery, .faultNotHealed])
+    func `writes prove no recovery that the lab waited for in vain`(reason: Undecided.Reason) throws
+    {
+        let verdict = try self.judge(adding: [Undecided(reason, "n1 is stuck.").event(at: 7)])
+        #expect(verdict.results.first { $0.name == .progress }?.status == .inconclusive)
+        #expect(verdict.undecided.map(\.reason) == [reason])
+    }
+
+    @Test func `a check is not met beside a violation of its guarantee`() throws {
+        let violation = Violation(.watchDiffers, sentence: "An event was wrong.")
+        let verdict = try self.judge(adding: [violation.event(at: 7)])
+        #expect(try !#require(verdict.results.first { $0.name == .watch }).isApplicable)
+    }
+
+    @Test(arguments: [(Int64(5), true), (7, false)])
+    func `a start after the start limit is a recovery only if a step planned it`(
+        heal: Int64,
+        isPlanned: Bool
+    ) throws {
+        let kill = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "kill n1"),
+            resolved: ["n1"],
+            requestedStart: 3,
+            requestedEnd: heal
+        )
+        var failure = MemberStateEvent(.failed, of: "n1")
+        failure.detail = "start limit reached: 2 starts within 60 seconds"
+        let verdict = try self.judge(
+            adding: [failure.event(at: 4), RunPhase.recovery.event(at: 6)] + kill.events
+        )
+        let progress = try #require(verdict.results.first { $0.name == .progress })
+        #expect(progress.status == (isPlanned ? .holds : .inconclusive))
+        #expect(verdict.undecided.contains { $0.reason == .noRecovery } != isPlanned)
+        #expect((verdict.remarks + [verdict.sentence]).contains { $0.contains("start limit") })
+    }
+
     @Test func `one serving endpoint suffices`() throws {
         let text = Self.sample.replacing(
             #""members":"n1""#,

@@ -97,6 +97,26 @@ import Verdicts
         #expect(!verdict.doubts.contains { $0.hasPrefix(start) })
     }
 
+    @Test(arguments: [(["db1", "db2"], true), (["db1", "db2", "arbiter"], false)])
+    func `an added member must serve if all of its peers do`(peers: [String], isDue: Bool) throws {
+        var script = Script("set")
+        script.put("a")
+        for member in ["db1", "db2", "db1"] {
+            script.member = member
+            script.read("a")
+        }
+        let fault = try Fault(parsing: "add db3")
+        let addition = FaultRecord(id: 1, fault: fault, resolved: ["db3"], requestedStart: 45)
+        script.history.events += [
+            VotersEvent(members: peers).event(at: 0),
+            VotersEvent(members: peers + ["db3"]).event(at: 45),
+            FaultStateEvent(addition, origin: 0).event(at: 45),
+        ]
+        script.member = "db3"
+        script.read(label: "final", outcome: .fail)
+        #expect(script.judgement().doubts.contains { $0.hasPrefix("db3 was added") } == isDue)
+    }
+
     @Test func `a loss dates from the first read that missed any lost write`() {
         var script = Script("set")
         script.put("a")

@@ -20,4 +20,14 @@ extension History {
         }
         return Set(together.keys.map { self.members[Int($0)] })
     }
+
+    /// The members that were added to a system in which all of the first members served such requests together.
+    package func addedMembers(dueToServe wanted: OperationClass) -> [String] {
+        let added = self.faults.filter { $0.outcome == .effective }.compactMap(\.fault.addedMember)
+        guard !self.hasEtcdAPI, !added.isEmpty,
+            let peers = self.events(of: VotersEvent.self).first?.event.members,
+            self.membersServingTogether(wanted).isSuperset(of: peers)
+        else { return [] }
+        return added
+    }
 }

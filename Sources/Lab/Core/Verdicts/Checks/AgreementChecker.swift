@@ -26,7 +26,7 @@ struct AgreementChecker: Checker {
             return .violated(difference.sentence, witness: difference.detail)
         }
         let routes = course.history.events(of: ProgressEvent.self).last?.event.members ?? []
-        let areMembers = !routes.contains(where: course.setup.apiRoutes.contains)
+        let areMembers = !routes.isEmpty && !routes.contains(where: course.setup.apiRoutes.contains)
         let voters = areMembers ? routes.count : course.timeline.voters(at: course.duration).count
         guard let last = course.agreement, last.entries.count >= max(1, voters) else {
             return .undecided("The members' hashes could not be compared.")

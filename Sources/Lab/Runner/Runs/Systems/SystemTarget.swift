@@ -112,21 +112,27 @@ struct SystemTarget: LoadTarget {
     }
 
     /// Waits until every member serves the requests that it served beside others before the faults.
+    ///
+    /// An added member must serve those that all of its peers served.
     private func awaitEveryMember() async throws -> String? {
         let session = self.supervision.session
         let duties = session.recorder.inspect { history in
-            [OperationClass.write, .read].map { ($0, history.membersServingTogether($0)) }
+            [OperationClass.write, .read].map {
+                ($0, history.membersServingTogether($0), history.addedMembers(dueToServe: $0))
+            }
         }
         let faults = session.board.snapshot.faults
         let deadline = ContinuousClock.now + self.recoveryLimit
         for member in self.members where !faults.haveDamaged(member.name, at: .max) {
             let client = self.client(nil, of: member)
             defer { Task { await client.shutdown() } }
-            for (wanted, members) in duties where members.contains(member.name) {
+            for (wanted, members, added) in duties where members.union(added).contains(member.name)
+            {
+                let past = added.contains(member.name) ? "was added" : "served at first"
                 while let error = await Self.probe(wanted, through: client) {
                     guard ContinuousClock.now < deadline else {
                         return
-                            "\(member.name) served at first, but a \(wanted) through it now ends with \"\(error)\""
+                            "\(member.name) \(past), but a \(wanted) through it now ends with \"\(error)\""
                     }
                     try await Task.sleep(for: .milliseconds(200))
                 }
