@@ -17,13 +17,14 @@ struct PlannedDowntime {
         )
         let evictions = history.events(of: ContainerEvent.self).filter { $0.event.cause != nil }
         let damage = faults.filter { $0.fault.has(.discardsData) || $0.fault.kind.damagesDisk }
+        let limits = StartLimit.all(in: history, timeline, faults: faults).filter { !$0.isPlanned }
         for (member, spans) in timeline.members {
             let events = changes[member, default: []]
             let evicted = evictions.filter { $0.event.member == member }.map(\.time).sorted()
             let signalled = Self.afterSignals(events, evictions: evicted)
             let holds = faults.filter { $0.fault.keepsDown && $0.resolved.contains(member) }
                 .map(\.requestedStart).sorted()
-            let failures = events.filter(\.event.isAtStartLimit).map(\.time).sorted()
+            let failures = limits.filter { $0.member == member }.map(\.time)
             var planned = timeline.stops[member, default: []].flatMap(signalled.parts)
             for span in spans where span.state == .down || span.state == .paused {
                 let time = span.time

@@ -18,7 +18,10 @@ package struct RunCourse: Sendable {
     package let writes: Acknowledgements
     /// When linearizable reads were answered.
     package let reads: Acknowledgements
+    /// That of the first service, to which limits apply.
     package let leader: LeaderTimeline
+    /// Those of the further services with roles, in order of name.
+    package let serviceLeaders: [(service: String, leader: LeaderTimeline)]
     /// The row of each fault, in the order of `faults`.
     package private(set) var outages: [FaultOutage] = []
     /// The recoveries of the steps that disturbed the cluster and ended during the load.
@@ -31,6 +34,7 @@ package struct RunCourse: Sendable {
     package let elections: [Election]
     /// The greatest error of an election's length apart from unknown time, in nanoseconds.
     package let electionResolution: Int64
+    package let startLimits: [StartLimit]
     package let exits: [UnplannedExit]
     /// Those of the whole load.
     package let failedRequests: FailedRequests
@@ -89,10 +93,11 @@ package struct RunCourse: Sendable {
                 RoleClaims(timeline, states, requests: requests, writes: search, until: duration)
             }
         let loadStart = min(timeline.start(of: .load) ?? .min, faults.first?.requestedStart ?? .max)
+        let load = min(loadStart, timeline.loadEnd)..<timeline.loadEnd
         var leader = LeaderTimeline(
             evidence.vacancies,
             circumstances,
-            load: min(loadStart, timeline.loadEnd)..<timeline.loadEnd,
+            load: load,
             unserved: writes.outages.filter { !$0.isClosed },
             until: duration
         )
@@ -120,6 +125,25 @@ package struct RunCourse: Sendable {
         rows.assign(&writes)
         rows.assign(&reads)
         rows.assign(&leader, states)
+        let claims = LeaderClaims(in: history, timeline, faults: faults, until: duration)
+        self.serviceLeaders = ServiceClaims.all(
+            of: claims,
+            in: history,
+            timeline,
+            states,
+            until: duration
+        ).map { service in
+            var leader = LeaderTimeline(
+                service.vacancies,
+                circumstances,
+                load: load,
+                unserved: [],
+                needsQuorum: false,
+                until: duration
+            )
+            rows.assign(&leader, states)
+            return (service.name, leader)
+        }
 
         let index = RequestIndex(requests)
         self.history = history
@@ -139,6 +163,7 @@ package struct RunCourse: Sendable {
         self.vacancies = self.possibleVacancies.filter { !$0.isInDoubt }
         self.elections = leader.vacancies.filter { !$0.isSameTerm }
         self.electionResolution = type(of: evidence).resolution
+        self.startLimits = StartLimit.all(in: history, timeline, faults: faults)
         self.exits = UnplannedExit.all(in: history, faults: faults)
         self.delayedResponses = history.delayedResponses
         self.failedRequests = index.failures(
@@ -150,7 +175,7 @@ package struct RunCourse: Sendable {
         self.catchUps = catchUps
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
-        self.claims = LeaderClaims(in: history, timeline, faults: faults, until: duration)
+        self.claims = claims
         self.program = program
         self.lateness = lateness
         guard !faults.isEmpty else { return }

@@ -31,6 +31,7 @@ extension VerdictJSON {
                     course.possibleVacancies.filter(\.isSameTerm).map { Self.election($0, course) }
                 )
             ),
+            ("serviceElections", .array(Self.serviceElections(of: course))),
             ("acknowledgedWrites", .integer(course.workloadWrites)),
             ("writeOutages", outages(course.writes)),
             ("readOutages", outages(course.reads)),
@@ -45,6 +46,22 @@ extension VerdictJSON {
             ("elections", elections),
         ])
         return fields + [("availability", availability)]
+    }
+
+    private static func serviceElections(of course: RunCourse) -> [JSONText] {
+        course.serviceLeaders.flatMap { service, leader in
+            leader.vacancies.filter { !$0.isSameTerm }.map { election in
+                JSONText.object([
+                    ("service", .string(service)),
+                    ("from", .integer(election.time.lowerBound)),
+                    ("to", .integer(election.time.upperBound)),
+                    ("oldLeader", .string(election.oldLeader)),
+                    ("newLeader", election.newLeader.map { .string($0) } ?? .null),
+                    ("fault", election.fault.map { .integer(course.faults[$0].id) } ?? .null),
+                    ("bounds", Self.bounds(election.bounds)),
+                ])
+            }
+        }
     }
 
     static func gap(_ outage: Outage?) -> JSONText {

@@ -155,7 +155,7 @@ private typealias Run = TimedRun
     }
 
     @Test(arguments: [130, 900])
-    func `latency is no outage, also when it sets in`(latency: Int64) throws {
+    func `a run's usual latency is no outage`(latency: Int64) throws {
         #expect(Run { _, _ in .write(after: latency) }.gaps == [])
         #expect(Run { time, _ in .write(after: time < 9_000 ? 1 : latency) }.gaps == [])
     }
@@ -171,17 +171,6 @@ private typealias Run = TimedRun
         #expect(try run.result("writeOutage.p50=500ms").status == .violated)
     }
 
-    @Test func `the last slow answers before a heal are no outage`() {
-        let run = TimedRun { time, _ in
-            switch time {
-            case 5_000..<8_000: .write(after: 800 - time % 400)
-            case 8_000..<8_400: .unsent
-            default: .write()
-            }
-        }
-        #expect(run.gaps == [])
-    }
-
     @Test func `a gap above the limit is an outage, although every write is slow then`() throws {
         let run = Run { time, _ in
             .write(after: (5_000..<15_000).contains(time) ? 6_000 - (time - 5_000) % 3_000 : 1)
@@ -189,14 +178,15 @@ private typealias Run = TimedRun
         #expect(try run.result("writeOutage=2s").status == .violated)
     }
 
-    @Test func `a load balancer with one dead backend has only its real outage`() {
+    @Test func `a load balancer with one dead backend has only short gaps beside its real outage`()
+    {
         var random = SeededRandom(seed: 1)
         var run = Run(every: 33) { time, member in
             guard member == 1 else { return .unsent }
             return random.below(3) == 0 || (8_000..<11_000).contains(time) ? .timeout : .write()
         }
         run.history.hasForeignWrites = true
-        #expect(run.gaps.count == 1 && run.gaps[0] >= 3_000)
+        #expect(run.gaps.count { $0 > 700 } == 1 && run.gaps.contains { $0 >= 3_000 })
     }
 
     @Test func `a leader that nobody replaces exceeds the limit while it is frozen`() throws {
@@ -220,7 +210,7 @@ private typealias Run = TimedRun
         #expect(try #require(run.course.elections.first).length <= 60 * Run.millisecond)
     }
 
-    @Test func `a member that died by itself is named, and does not count towards the quorum`()
+    @Test func `a member that died by itself is named, and excludes no time`()
         throws
     {
         var run = Run { time, _ in (9_000..<14_000).contains(time) ? .timeout : .write() }
@@ -231,7 +221,7 @@ private typealias Run = TimedRun
         )
         try run.fault("kill n3", ["n3"], 9_000..<14_000)
         run.event("caughtUp", [("member", "n3")], at: 14_500)
-        #expect(try run.result("writeOutage=4s").status == .holds)
+        #expect(try run.result("writeOutage=4s").status == .violated)
         let judgement = Judgement(course: run.course, outcome: CheckOutcome())
         #expect(run.course.exits.map(\.process) == ["n2"])
         expectWording([judgement.sentence])
@@ -317,16 +307,6 @@ private typealias Run = TimedRun
         #expect(run.course.outages[1].failedRequests.total.failed == 250)
     }
 
-    @Test func `a fault takes the outage of a milder one only until the next fault`() throws {
-        var run = Run { time, _ in (2_000..<15_000).contains(time) ? .timeout : .write() }
-        try run.fault("slow-cpu n1 50%", ["n1"], 1_000..<19_000)
-        try run.fault("pause n3", ["n3"], 3_000..<3_500)
-        try run.fault("slow-cpu n2 50%", ["n2"], 5_000..<6_000)
-        let application = run.course.outages[0].failedRequests.application
-        // The pause takes 2.9 s to 5.1 s. The first row keeps 10.8 s of failures in 15.8 s.
-        #expect(abs(application.share - 10.8 / 15.8) < 0.03)
-    }
-
     @Test func `requests that hang until the end of the load fail their share`() throws {
         var run = Run { time, _ in time < 15_000 ? .write() : .unsent }
         run.history.header = [.init("clientTimeout", "5000000000")]
@@ -401,7 +381,7 @@ private typealias Run = TimedRun
 
     @Test(arguments: [
         (["unavailable"], "0%"), (["timeout"], "33.3%"), (["unavailable", "timeout"], "50.0%"),
-        (["unavailable", "unavailable", "unavailable"], "83.3%"),
+        (["unavailable", "unavailable", "unavailable"], "83.4%"),
     ])
     func `an application skips a member without a connection, but not one that hangs`(
         errors: [String],
@@ -470,14 +450,15 @@ private typealias Run = TimedRun
         #expect(run.course.elections.map(\.term) == [Int64(term)])
     }
 
-    @Test func `failed requests and new terms belong to the fault that caused them`() throws {
+    @Test func `a row has all failed requests of its time, and only its own new terms`() throws {
         var run = Run { time, _ in
             time < 4_000 ? .write() : time < 6_500 ? .timeout : .write(term: 3)
         }
         try run.fault("slow n1 n2 5ms", ["n1>n2"], 1_000..<8_000)
         try run.fault("kill @all", ["n1", "n2", "n3"], 4_000..<6_000)
         run.leads("n2", 3, at: 6_500)
-        #expect(run.course.outages.map(\.failedRequests.application.text) == ["0%", "99.2%"])
+        #expect(run.course.outages.map(\.failedRequests.application.text) == ["35.7%", "99.2%"])
+        #expect(run.course.outages.map(\.otherFaults) == [[1], [0]])
         #expect(run.course.outages.map(\.termsBurnt) == [0, 1])
     }
 

@@ -13,7 +13,10 @@ import Verdicts
     init() {
         self.history.header = [.init("system", "toy"), .init("workload", "set")]
         self.history.members = ["db1", "db2", "db3"]
-        self.history.events = [RunPhase.setup.event(at: 0), RunPhase.load.event(at: 0)]
+        self.history.events = [
+            RunPhase.setup.event(at: 0), RunPhase.load.event(at: 0),
+            RunPhase.final.event(at: 60_000 * Self.millisecond),
+        ]
     }
 
     /// Polls of 10 ms, every 200 ms.

@@ -203,17 +203,15 @@ extension Range<Int64> {
     }
 }
 
-@Suite struct OutageCauseTests {
+@Suite struct OutageRowTests {
     private var run = Run()
 
     @Test(
         arguments: [
-            ("pause n3", 5_020, nil), ("pause n3", 4_900, 0), ("pause n3", 2_000, nil),
-            ("slow-cpu n1 50%", 4_900, nil), ("full-disk n1", 4_000, 0),
-            ("full-disk n1", 5_020, nil),
+            ("pause n3", 5_200, nil), ("pause n3", 4_900, 0), ("slow-cpu n1 50%", 2_000, 0),
         ] as [(String, Int64, Int?)]
     )
-    mutating func `a fault explains the leader's exit only if it may have caused it`(
+    mutating func `the leader's own exit counts for any step that is active then`(
         words: String,
         start: Int64,
         fault: Int?
@@ -229,8 +227,8 @@ extension Range<Int64> {
 
     @Test(
         arguments: [
-            (6_000..<8_000, 3_001), (2_000..<6_000, 4_001), (2_000..<5_050, nil),
-            (8_950..<12_000, nil),
+            (6_000..<8_000, 3_001), (2_000..<6_000, 4_001), (2_000..<4_900, nil),
+            (9_100..<12_000, nil),
         ] as [(Range<Int64>, Int64?)]
     )
     mutating func `a fault during another's outage gets the rest of it`(
@@ -287,7 +285,7 @@ extension Range<Int64> {
         #expect(self.run.course.writes.outages.map(\.otherFaults) == [isOther ? [0] : []])
     }
 
-    @Test mutating func `an outage that began before a restore belongs to its first cause`() {
+    @Test mutating func `an outage that began before a restore stays in the row of its start`() {
         self.run.fault("kill n2 n3", ["n2", "n3"], 1_000..<3_000)
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<7_000)
         self.run.restore(at: 3_000)
@@ -299,10 +297,9 @@ extension Range<Int64> {
         #expect(course.outages[1].writeOutage?.gap == 2_001 * Run.millisecond)
         #expect(course.outages[1].writeOutage?.otherFaults == [])
         let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond).check(course)
-        let causes =
-            "It most likely began with kill n2 n3."
-            + " Most of its time with a quorum came after restore backup.db → n1, n2, n3."
-        #expect(result.detail.hasSuffix(causes), "\(result.detail)")
+        let steps =
+            "It is in the row of kill n2 n3. During it, restore backup.db → n1, n2, n3 was active."
+        #expect(result.detail.hasSuffix(steps), "\(result.detail)")
     }
 
     @Test mutating func `a failed operation is over when its member runs again`() throws {
@@ -327,18 +324,18 @@ extension Range<Int64> {
         #expect(course.outages[1].writeOutage?.otherFaults == [])
     }
 
-    @Test mutating func `an outage after a heal is cut short by a restore`() {
+    @Test mutating func `an outage that outlasts a heal is cut short by a restore`() {
         self.run.fault("pause n3", ["n3"], 1_000..<2_000)
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 4_000..<7_000)
         self.run.restore(at: 5_000)
         self.run.leads("n2", 2, at: 6_800)
-        self.run.write(except: 2_200..<9_000, restoredAt: 5_000)
+        self.run.write(except: 1_900..<9_000, restoredAt: 5_000)
         let course = self.run.course
         #expect(course.writes.outages.map(\.fault) == [0])
         #expect(course.outages.map(\.areOutagesCutShort) == [true, false])
     }
 
-    @Test(arguments: [(9_000, false), (7_500, true), (8_000, true)] as [(Int64, Bool)])
+    @Test(arguments: [(9_000, false), (7_500, true), (8_000, false)] as [(Int64, Bool)])
     mutating func `the outage after a restore is cut short if it lasts until the next one`(
         start: Int64,
         isCutShort: Bool
@@ -395,7 +392,7 @@ extension Range<Int64> {
         #expect(downtimes == [2_501 * Run.millisecond, 6_001 * Run.millisecond])
     }
 
-    @Test mutating func `an exceeded limit names a fault that may have prolonged the outage`() {
+    @Test mutating func `an exceeded limit names the other steps during the outage`() {
         self.run.process("n1", ["exited": 2_000])
         self.run.fault("slow-cpu n2 50%", ["n2"], 3_500..<4_000)
         self.run.fault("isolate n3", ["n3>n1", "n3>n2", "n1>n3", "n2>n3"], 3_000..<4_000)
@@ -405,7 +402,7 @@ extension Range<Int64> {
             .check(self.run.course)
         #expect(
             result.detail.contains(
-                "explains its start. The outage may have been prolonged by isolate n3 → n3, n1, or by 1 other fault."
+                "at its start. During it, slow-cpu n2 50% and 1 other step were active."
             )
         )
     }
@@ -529,9 +526,9 @@ extension Range<Int64> {
         #expect(self.run.judgement.status == .inconclusive)
     }
 
-    /// With n3 down, the quorum is gone from the stop or the crash of n2 until its next start.
+    /// With n3 down, the quorum is gone from the stop of n2 until its next start.
     @Test(arguments: [true, false])
-    mutating func `a member that is stopped or has crashed does not count as running`(
+    mutating func `a member's stop can exclude time, and its own exit cannot`(
         isStopped: Bool
     ) {
         self.run.fault("kill n3", ["n3"], 1_000..<9_000)
@@ -541,11 +538,9 @@ extension Range<Int64> {
         self.run.write(except: 3_000..<5_000)
         let verdict = self.run.judgement
         #expect(
-            verdict.course.majority.gaps.map(\.milliseconds) == [
-                (isStopped ? 3_000 : 3_100)..<4_500
-            ]
+            verdict.course.majority.gaps.map(\.milliseconds) == (isStopped ? [3_000..<4_500] : [])
         )
-        #expect(verdict.status == .holds)
+        #expect(verdict.status == (isStopped ? .holds : .violated))
         #expect(verdict.course.exits.map(\.process) == (isStopped ? [] : ["n2"]))
     }
 

@@ -189,10 +189,9 @@ import Verdicts
         #expect(!reasons.contains(.environment))
     }
 
-    @Test func `the answer on disks names a share that only the workload has`() throws {
-        // The canary misses the outage, so the table of events shows no failure.
+    @Test func `the answer on disks has the workload's share, which the canary misses`() throws {
         let run = Run(outage: 23_000..<23_100, hasCanary: true)
-        try self.expect(run, .disk, .yes, "6.7% of the workload's requests fail")
+        try self.expect(run, .disk, .yes, "6.7% of requests fail")
     }
 
     @Test(arguments: ["down", "unavailable", "no connection"])

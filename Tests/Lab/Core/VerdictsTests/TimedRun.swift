@@ -97,7 +97,7 @@ struct TimedRun {
     /// The result of one limit, as a header spells it.
     func result(_ limit: String) throws -> ExpectationResult {
         var history = self.history
-        history.header = [.init("expected", limit)]
+        history.header.append(.init("expected", limit))
         let held = try #require(Expectations.recorded(in: history)).expectations
         let results = Judgement(of: history, held: held, effort: .brief).results
         return try #require(results.first { limit.hasPrefix("\($0.name)=") })

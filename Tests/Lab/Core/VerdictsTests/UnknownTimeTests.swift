@@ -281,16 +281,7 @@ import Verdicts
             run.event("delay", [("place", "client c1"), ("length", "400000000")], at: end)
         }
         let course = run.course
-        #expect(course.writes.outages.map { course.isOverload($0) } == [true])
-    }
-
-    @Test func `the last burst of a steady latency is no outage`() {
-        var run = TimedRun { time, _ in
-            guard time < 10_020 else { return .write(term: 0) }
-            return time % 500 < 60 && time < 10_000 ? .write(term: 0, after: 500) : .unsent
-        }
-        run.history.header = [.init("system", "toy")]
-        #expect(run.gaps.isEmpty)
+        #expect(course.writes.outages.map { $0.bounds.least / Self.millisecond } == [1_101])
     }
 
     @Test func `a member's fault is over when its apiserver is back in the endpoint`() throws {

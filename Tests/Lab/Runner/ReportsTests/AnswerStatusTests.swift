@@ -131,7 +131,8 @@ import Verdicts
         var run = try self.run()
         run.error = error
         let outages = run.report(hang: 5_000..<6_000).judgement.course.writes.outages
-        #expect(try #require(outages.first).uncertainty < 300_000_000)
+        let outage = try #require(outages.first)
+        #expect(outage.lowerEnd == nil)
     }
 
     @Test func `a late lab spoils all answers but that on data, and the page says so first`() throws

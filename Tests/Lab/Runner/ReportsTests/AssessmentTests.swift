@@ -114,11 +114,10 @@ import Verdicts
         #expect(report.outages.map(\.lateFailedRequests?.total.text) == ["25.0%", nil])
         #expect(report.outages[0].recovery == 0)
         #expect(
-            report.findings.prefix(4) == [
+            report.findings.prefix(3) == [
                 "manager lost its lease and exited at 8.000 s.",
                 "No controller-manager was active for over 11.9 s, from 8.000 s.",
                 "api1 still failed 50.0% of its requests after the first 5 s of pause n2.",
-                "The cluster held 1 election that no fault explains.",
             ]
         )
         #expect(report.text(as: .markdown).contains(#/manager +\| not held +\| 1 +\| 0 +\| 1/#))

@@ -17,7 +17,10 @@ struct OperationsRun {
         run.history.header = [.init("clients", "2")]
         run.changeMembers()
         run.restore()
-        if pausesDuringRestore { run.fault("pause n1", ["n1"], 11_900..<12_300) }
+        if pausesDuringRestore {
+            run.fault("pause n1", ["n1"], 11_900..<12_300)
+            run.process("n1", ["paused": 11_900])
+        }
         run.write()
         run.history.events.sort { $0.time < $1.time }
         var details = RunDetails()

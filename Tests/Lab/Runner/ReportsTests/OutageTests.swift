@@ -135,8 +135,8 @@ import Timelines
         let small = SmallRun.report()
         var fault = small.faults[0]
         // It ends before the silence begins, and recovery lasts until after it.
-        fault.effectiveEnd = SmallRun.nanoseconds(1.85)
-        fault.requestedEnd = SmallRun.nanoseconds(1.85)
+        fault.effectiveEnd = SmallRun.nanoseconds(1.999)
+        fault.requestedEnd = SmallRun.nanoseconds(1.999)
         fault.requestedStart = SmallRun.nanoseconds(1.6)
         fault.effectiveStart = SmallRun.nanoseconds(1.6)
         let report = RunReport(

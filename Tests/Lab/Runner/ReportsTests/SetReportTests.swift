@@ -218,15 +218,15 @@ import Verdicts
         let terminal = report.terminalSections(isBrief: true).flatMap(\.terminalLines)
             .joined(separator: "\n")
         #expect(terminal.contains(/… with another\D*yes/), "\(terminal)")
-        #expect(terminal.contains(/… begun by another\D*yes/), "\(terminal)")
+        #expect(terminal.contains(/… counted elsewhere\D*yes/), "\(terminal)")
         let cells = report.outages.map { OutageWords(report: report).gap(in: .write, of: $0) }
         #expect(cells.map(\.first) == ["5.00 s", "3.00 s"])
-        #expect(cells.map(\.last) == ["with another fault", "begun by another cause"])
+        #expect(cells.map(\.last) == ["with another fault", "counted elsewhere"])
         let markdown = report.text(as: .markdown)
         #expect(markdown.contains(/no writes for 5.00 s \(.*with another fault\)/))
-        #expect(markdown.contains(/no writes for 3.00 s \(.*begun by another cause\)/))
+        #expect(markdown.contains(/no writes for 3.00 s \(.*counted elsewhere\)/))
         #expect(
-            markdown.contains("followed pause n1. The outage may have been prolonged by pause n2.")
+            markdown.contains("followed pause n1. During it, pause n2 was active.")
         )
         let directory = try TemporaryDirectory()
         try report.text(as: .json).write(
@@ -244,7 +244,7 @@ import Verdicts
 
     @Test(arguments: [
         (true, "also 5.00 s with 4.90 s without a quorum"),
-        (false, "also 5.00 s begun by another cause"),
+        (false, "also 5.00 s counted elsewhere"),
     ])
     func `a row mentions an outage that is longer than its own`(
         isOwn: Bool,
@@ -256,17 +256,17 @@ import Verdicts
             try run.fault("pause n1", on: ["n1"], 2_000..<6_900)
         } else {
             try run.fault("pause n2 n3", on: ["n2", "n3"], 2_000..<6_900)
+            try run.fault("slow-cpu n1 50%", on: ["n1"], 2_010..<10_000)
         }
         let report = run.report(hang: 2_000..<7_000, secondHang: 8_900..<9_900)
-        #expect(
-            OutageWords(report: report).gap(in: .write, of: report.outages[0]) == ["1.00 s", note]
-        )
+        let row = report.outages[isOwn ? 1 : 0]
+        #expect(OutageWords(report: report).gap(in: .write, of: row) == ["1.00 s", note])
         let terminal = report.terminalSections(isBrief: true).flatMap(\.terminalLines)
         #expect(terminal.contains { $0.contains(/… a longer outage +5.00 s/) }, "\(terminal)")
         #expect(!report.text(as: .markdown).contains("longest of 2"))
     }
 
-    @Test func `a report keeps the first cause of an outage that includes a restore`() throws {
+    @Test func `a report keeps an outage that includes a restore in the row of its start`() throws {
         var run = AssessedRun()
         try run.fault("pause n3", on: ["n3"], 1_000..<12_000)
         try run.fault("restore backup.db", on: ["n1", "n2", "n3"], 2_000..<6_700)
@@ -275,7 +275,7 @@ import Verdicts
         #expect(markdown.contains("includes a restore"))
         #expect(
             markdown.contains(
-                "followed pause n3. Most of its time with a quorum came after restore"
+                "followed pause n3. During it, restore"
             ),
             "\(markdown)"
         )

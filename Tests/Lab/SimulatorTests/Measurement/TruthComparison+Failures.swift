@@ -21,8 +21,9 @@ extension TruthComparison {
         var figures = [(time: load, found: self.course.failedRequests)]
         figures += self.course.outages.map { ($0.disruption, $0.failedRequests) }
         let workload = Dictionary(grouping: sent.filter { !$0.isCanary }, by: \.member)
-        let members = Set(sent.map(\.member)).sorted()
-        let lag = self.hasCanary ? History.canaryInterval : self.clientPauseMax
+        let followsCanary = self.hasCanary && self.course.history.subject.hasRevisions
+        let members = followsCanary ? Set(sent.map(\.member)).sorted() : workload.keys.sorted()
+        let lag = followsCanary ? History.canaryInterval : self.clientPauseMax
         let services = members.map { TrueService(of: $0, in: self, lag: lag) }
         for (time, found) in figures where !time.isEmpty {
             for member in Set(workload.keys).union(found.members.keys).sorted() {
@@ -94,7 +95,7 @@ extension TruthComparison {
         guard found.requests > 0, let covered = found.time, covered > 0 else { return }
         let skipsRefusals = self.course.history.subject.hasEtcdRetries
         let failed = services.failedTime(in: time, skipsRefusals: skipsRefusals)
-        // The lab leaves out the time of other faults, and the last request reaches beyond the load.
+        // The first request comes after the start of the load, and the last one reaches beyond its end.
         let least = max(0, failed.lowerBound - max(0, time.length - covered))
         let most = failed.upperBound + max(0, covered - time.length)
         let real = (Double(least) / Double(covered))...(Double(most) / Double(covered))

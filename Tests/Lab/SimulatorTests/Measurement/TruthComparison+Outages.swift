@@ -30,7 +30,8 @@ extension TruthComparison {
             }
             let error = outage.length - self.quorum.within(real[0]).length
             tally.outageErrors.append(error)
-            if abs(error) > max(resolution, outage.error) {
+            let (length, bounds) = (outage.length - error, outage.timeline.bounds)
+            if length < bounds.least || outage.isClosed && length > bounds.most ?? .max {
                 self.differences.append("inexact \(name): really \(real[0].text)")
             }
             self.checkCause(of: outage, name)

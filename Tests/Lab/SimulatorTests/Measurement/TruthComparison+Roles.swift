@@ -50,7 +50,7 @@ extension TruthComparison {
         tally.doubt += self.doubt.length
         for vacancy in vacancies {
             let real = Periods(self.possiblyLeaderless.all.filter(vacancy.time.overlaps))
-            let least = self.course.wait(of: vacancy).lengthMin
+            let least = vacancy.bounds.least
             if vacancy.isExact, real.without(self.surelyLeaderless).all.isEmpty {
                 tally.vacancyErrors.append(vacancy.length - real.longest)
             }

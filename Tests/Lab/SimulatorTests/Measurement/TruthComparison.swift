@@ -14,7 +14,7 @@ struct TruthComparison {
     let hasCanary: Bool
     /// From the lab's first leader to the end, because a real run starts with a leader.
     let window: Range<Int64>
-    /// The times that count against a limit: all, if the lab does not know the quorum.
+    /// The times that count against a limit; `compareQuorum` checks them.
     let quorum: Periods
     let leaderless: Periods
     /// The times in which the definition allows both a leader and none.
@@ -28,7 +28,7 @@ struct TruthComparison {
         self.hasCanary = hasCanary
         self.window = start..<course.duration
         let hasTerms = course.history.subject.hasTerms
-        self.quorum = Periods(run.truth.periods(in: 0..<Int64.max) { $0.hasQuorum || !hasTerms })
+        self.quorum = Periods([0..<Int64.max]).without(Periods(course.majority.gaps))
         self.leaderless = Periods(run.truth.periods(in: self.window) { $0.leader == nil })
         let silences = hasTerms ? Self.finalSilences(in: run.truth, self.window) : []
         self.doubt = Periods(
@@ -73,11 +73,18 @@ struct TruthComparison {
     }
 
     /// The events of processes and faults are exact, so the quorum has no tolerance.
+    ///
+    /// Only a member's own exit can make a time without a quorum count.
     private mutating func compareQuorum(_ tally: inout Tally) {
-        let real = Periods([self.window]).without(self.quorum)
+        let hasQuorums = self.course.history.subject.hasMajorityQuorum
+        let real = Periods(self.truth.periods(in: self.window) { hasQuorums && !$0.hasQuorum })
         let found = Periods(self.course.majority.gaps).within(self.window)
+        let afterExits = self.truth.unplannedExits.compactMap { exit in
+            self.truth.periods(in: exit.time..<Int64.max, where: \.hasStoppedMember).first
+        }
         tally.quorumGaps += real.all.count
-        if found.all != real.all {
+        let missed = real.without(found).without(Periods(afterExits))
+        if !found.without(real).all.isEmpty || !missed.all.isEmpty {
             self.differences.append("quorum: none in \(found), but really in \(real)")
         }
     }

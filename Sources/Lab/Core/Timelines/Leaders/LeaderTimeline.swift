@@ -7,11 +7,13 @@ package struct LeaderTimeline: Sendable {
     /// Leaves out the changes of leader at the cluster's start, at its shutdown and in a restore.
     ///
     /// `unserved` are the write outages that did not end, after which nothing shows whether a claimant led.
+    /// Only the first service has a quorum that the lab knows.
     init(
         _ all: [Vacancy],
         _ circumstances: Circumstances,
         load: Range<Int64>,
         unserved: [Outage],
+        needsQuorum: Bool = true,
         until end: Int64
     ) {
         let times = all.map { $0.start..<$0.election.time.upperBound }
@@ -24,7 +26,11 @@ package struct LeaderTimeline: Sendable {
             return polls.unknown(because: .resolution)
                 + vacancy.claimed.unknown(because: .possibleLeader)
         }
-        self.timeline = circumstances.timeline(notServed: times, unknown: unknown)
+        self.timeline = circumstances.timeline(
+            notServed: times,
+            unknown: unknown,
+            needsQuorum: needsQuorum
+        )
         for (vacancy, time) in zip(all, times) {
             var election = vacancy.election
             let loss = election.time.lowerBound

@@ -243,7 +243,7 @@ struct RoleClaims: LeaderEvidence {
 }
 
 extension ClusterStates.State {
-    fileprivate func isAwake(_ member: String) -> Bool {
+    func isAwake(_ member: String) -> Bool {
         !self.cluster.down.contains(member) && !self.cluster.frozen.contains(member)
     }
 

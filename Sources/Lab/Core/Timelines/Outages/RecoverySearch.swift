@@ -29,7 +29,7 @@ struct RecoverySearch {
     /// See `History.delayedResponses`.
     private let delayedResponses: Set<Int64>
     /// The times at which a unit gave up on its member, ascending.
-    private let startLimits: [(time: Int64, event: MemberStateEvent)]
+    private let startLimits: [StartLimit]
     private var requests: [String: Requests] = [:]
 
     init(
@@ -51,7 +51,9 @@ struct RecoverySearch {
         self.isLoadOnAPI = load.goes(toAnyOf: setup.apiRoutes)
         self.removals = EndpointRemoval.all(in: history)
         self.delayedResponses = history.delayedResponses
-        self.startLimits = history.events(of: MemberStateEvent.self).filter(\.event.isAtStartLimit)
+        self.startLimits = StartLimit.all(in: history, timeline, faults: steps.faults).filter {
+            !$0.isPlanned
+        }
         guard !steps.faults.isEmpty else { return }
         // The reads of a system may be local, and its replicas may refuse clients by design.
         let writers = history.hasEtcdAPI ? [] : history.membersServingTogether(.write)
@@ -84,9 +86,10 @@ struct RecoverySearch {
         let (fault, window) = (self.steps.faults[position], self.steps.window(of: position))
         let first = self.startLimits.countInFront { $0.time < fault.requestedStart }
         let failure = self.startLimits[first...].prefix { $0.time <= window.upperBound }
-            .first { fault.hit.contains($0.event.member) }
-        guard let (start, event) = failure, start < self.writes.load.upperBound else { return nil }
-        let labStart = self.timeline.starts(of: event.member, in: start..<Int64.max - 1).first
+            .first { fault.hit.contains($0.member) }
+        guard let failure, failure.time < self.writes.load.upperBound else { return nil }
+        let start = failure.time
+        let labStart = self.timeline.starts(of: failure.member, in: start..<Int64.max).first
         let time = start..<min(labStart ?? .max, self.writes.load.upperBound)
         return self.recovery(of: position, during: time, isClosed: false, unknown: [])
     }

@@ -6,23 +6,25 @@ import LabEvents
 ///
 /// That names no cause, which no history shows.
 struct StepRows {
-    /// The steps until their effects ended.
+    /// The steps that had an effect, until it ended.
     let active: ActiveSteps
     /// The steps until their members had also recovered and caught up.
     private let recovering: ActiveSteps
 
-    /// Steps that had no effect take no part, nor do those on `instances`, the processes of the user's program.
+    /// Steps on `instances`, the processes of the user's program, have no row in the table of outages.
     init(_ steps: StepTimes, recoveries: [Recovery?], catchUps: [Int64?], instances: [String]) {
         var active: [ActiveSteps.Step] = []
         var recovering: [ActiveSteps.Step] = []
         for (position, fault) in steps.faults.enumerated()
-        where !fault.wasIdle && !fault.touches(instances) {
+        where !fault.touches(instances) {
             let start = fault.requestedStart
             let end = max(start, steps.effects[position].upperBound)
             let recovered = recoveries[position]?.time.upperBound ?? end
             // The catch-up after a restart or an operation counts from the member's start, which precedes the end.
             let caughtUp = end + (catchUps[position] ?? 0)
-            active.append(ActiveSteps.Step(position: position, time: start...end))
+            if !fault.wasIdle {
+                active.append(ActiveSteps.Step(position: position, time: start...end))
+            }
             recovering.append(
                 ActiveSteps.Step(position: position, time: start...max(recovered, caughtUp))
             )

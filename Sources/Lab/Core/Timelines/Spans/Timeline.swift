@@ -127,14 +127,16 @@ package struct Timeline: Sendable, Hashable {
 
     /// The clauses of the unknown spans, in order of their total lengths.
     ///
-    /// Those with under a tenth of the greatest length explain too little to be named.
+    /// The resolution is named only if it is the greatest, and others only with a tenth of the greatest length.
     private var reasons: [String] {
         var lengths: [String: Int] = [:]
         for span in self.spans where span.state == .unknown {
             for reason in span.reasons { lengths[reason.clause, default: 0] += span.time.count }
         }
-        let notable = (lengths.values.max() ?? 0) / 10
-        return lengths.filter { $0.value >= notable }
-            .sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
+        let greatest = lengths.values.max() ?? 0
+        let notable = lengths.filter { clause, length in
+            clause == UnknownReason.resolution.clause ? length == greatest : length >= greatest / 10
+        }
+        return notable.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
     }
 }

@@ -14,7 +14,7 @@ package struct UnknownReason: Sendable, Hashable {
 }
 
 extension UnknownReason {
-    package static let resolution = Self("the measurement is no finer than that")
+    package static let resolution = Self("that is the resolution of the measurement")
     package static let endNotSeen = Self("the load ended first")
 
     package static let lateLab = Self("the lab itself was late")

@@ -83,17 +83,3 @@ extension LeaderClaims.Overlap {
         return "\(members[0]) and \(members[1]) both claimed to lead \(time)."
     }
 }
-
-extension OverlapBounds {
-    /// What the polls prove; empty if they prove nothing.
-    func sentence(on clock: LoadClock) -> String { self.proved?.sentence(on: clock) ?? "" }
-
-    /// Why it may have been as long as its upper bound.
-    func doubt(on clock: LoadClock) -> String {
-        let reason =
-            self.isWidenedByFailedPoll
-            ? "polls of a role failed" : "the polls are too far apart to tell"
-        return "\(self.members.joined(separator: " and ")) may both have claimed to lead for up to"
-            + " \(SpanText.rounded(self.most)) from \(clock.moment(self.time.lowerBound)), because \(reason)."
-    }
-}

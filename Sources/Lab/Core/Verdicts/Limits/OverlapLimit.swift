@@ -16,20 +16,37 @@ struct OverlapLimit: Checker {
                 ifNone: "No member was seen to claim the leader's role."
             )
         ]
-        let all = course.claims.overlapBounds
-        guard let surest = all.max(by: { $0.least < $1.least }),
-            let widest = all.max(by: { $0.most < $1.most })
-        else { return .met(evidence, observed: .nothing) }
-        if surest.least > self.limit {
-            return .violated(
-                "Two members claimed to lead for longer than the limit.",
-                witness: surest.sentence(on: course.clock),
-                observed: .preciseTime(surest.least, isLowerBound: true),
-                evidence: evidence
-            )
+        let all = course.claims.overlapBounds.map {
+            (overlap: $0, bounds: self.bounds(of: $0, course))
         }
-        let observed = ExpectationResult.Observation.timeRange(from: surest.least, to: widest.most)
-        guard widest.most > self.limit else { return .met(evidence, observed: observed) }
-        return .undecided(widest.doubt(on: course.clock), observed: observed, evidence: evidence)
+        guard let surest = all.max(by: { $0.bounds.least < $1.bounds.least })?.overlap,
+            let widest = all.max(by: { $0.overlap.most < $1.overlap.most })?.overlap
+        else { return .met(evidence, observed: .nothing) }
+        let members = widest.members.joined(separator: " and ")
+        return Figure(
+            noun: "The longest overlap of leaders",
+            bounds: all.map(\.bounds).maximum,
+            observed: .timeRange(from: surest.least, to: widest.most),
+            evidence: evidence,
+            excess: (
+                "Two members claimed to lead for longer than the limit.",
+                surest.proved?.sentence(on: course.clock) ?? ""
+            ),
+            widest:
+                "\(members) may both have claimed to lead from \(course.clock.moment(widest.time.lowerBound))."
+        ).result(under: self.expected)
+    }
+
+    /// The proved part counts only as far as the lab did not disturb the members.
+    private func bounds(of overlap: OverlapBounds, _ course: RunCourse) -> Bounds {
+        let polls =
+            overlap.isWidenedByFailedPoll
+            ? "polls of a role failed" : "the polls are too far apart to tell"
+        let start = overlap.proved?.time.lowerBound ?? 0
+        let proved = course.circumstances.timeline(
+            of: start..<start + overlap.least,
+            needsQuorum: false
+        ).bounds
+        return Bounds(least: proved.least, most: overlap.most, reasons: proved.reasons + [polls])
     }
 }

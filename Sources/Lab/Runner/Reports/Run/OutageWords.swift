@@ -37,7 +37,9 @@ package struct OutageWords {
     package func newLeader(_ outage: FaultOutage) -> String {
         switch outage.leadership {
         case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
-        case .notHit: self.report.leaderText(sparedBy: self.report.faults[outage.fault])
+        case .notHit:
+            self.serviceLeader(outage)
+                ?? self.report.leaderText(sparedBy: self.report.faults[outage.fault])
         case .kept(let member):
             if let vacancy = outage.vacancy {
                 "\(vacancy.lengthText) (\(member) returned)"
@@ -50,6 +52,14 @@ package struct OutageWords {
         case .changed(let after, let member, let term):
             "\(self.electionTime(after, of: outage)) (\(self.leader(member, term: term)))"
         }
+    }
+
+    /// The longest election of a further service that counts in a row; nil without one.
+    private func serviceLeader(_ row: FaultOutage) -> String? {
+        let elections = self.report.judgement.course.serviceLeaders.flatMap(\.leader.vacancies)
+            .filter { $0.fault == row.fault && !$0.isSameTerm }
+        guard let longest = elections.max(by: { $0.length < $1.length }) else { return nil }
+        return longest.newLeader.map { "\(longest.lengthText) (\($0))" } ?? "none elected"
     }
 
     /// The time to another leader, without its name; nil if the leader did not change.
@@ -153,7 +163,7 @@ extension RunReport {
         let hitsOtherService = self.judgement.course.claims.all.contains {
             fault.hit.contains($0.member) && !$0.service.isEmpty && !voters.contains($0.member)
         }
-        if hitsOtherService, !fault.isOperation { return "not measured" }
+        if hitsOtherService, !fault.isOperation { return "no election" }
         let leader = self.timeline.leaders.last { $0.time.lowerBound <= fault.requestedStart }
         return leader?.member.isEmpty == true ? "none before" : "unaffected"
     }

@@ -1,0 +1,83 @@
+import Faults
+import Histories
+import LabEvents
+
+/// The times without a leader in a service other than the first.
+///
+/// No request shows whether its claimant leads, so there are only the polls, the processes and the links.
+struct ServiceClaims {
+    let name: String
+    private(set) var vacancies: [Vacancy] = []
+
+    /// In order of name.
+    static func all(
+        of claims: LeaderClaims,
+        in history: History,
+        _ timeline: RunTimeline,
+        _ states: ClusterStates,
+        until end: Int64
+    ) -> [ServiceClaims] {
+        let voters = Set(timeline.voters.flatMap(\.members))
+        let others = claims.ofMembers.filter { !$0.service.isEmpty && !voters.contains($0.member) }
+        let failures = history.events(of: FailedPolls.self).map(\.event).filter { $0.before != nil }
+        return Dictionary(grouping: others, by: \.service).sorted { $0.key < $1.key }.map {
+            name,
+            own in
+            let unanswered = failures.filter { $0.service == name }.map {
+                $0.after..<max($0.after, $0.before ?? end)
+            }
+            return ServiceClaims(
+                name,
+                claims: own,
+                unanswered: unanswered.merged,
+                states,
+                until: end
+            )
+        }
+    }
+
+    private init(
+        _ name: String,
+        claims: [LeaderClaim],
+        unanswered: [Range<Int64>],
+        _ states: ClusterStates,
+        until end: Int64
+    ) {
+        self.name = name
+        var earliest = Int64.min
+        for (index, old) in claims.enumerated() {
+            let new = claims[(index + 1)...].first
+            let stop = new?.since ?? end
+            guard new != nil || old.hasEnded, old.since <= stop else { continue }
+            // A claimant that is cut off can keep its role until long after it is replaced.
+            let cuts = states.periods(within: old.since..<stop) { state in
+                state.cluster.silent.contains { $0.names.contains(old.member) }
+            }
+            let lastCut = cuts.last.flatMap { $0.upperBound > min(old.until, stop) - 1 ? $0 : nil }
+            let stills = states.periods(within: min(old.until, stop)..<stop) {
+                !$0.isAwake(old.member)
+            }
+            let isStopped = stills.first.map { $0.lowerBound <= old.before ?? .max } ?? false
+            let lastSeen = isStopped ? stills[0].lowerBound : min(old.until, new?.after ?? stop)
+            let time = min(max(earliest, lastCut?.lowerBound ?? lastSeen), lastSeen, stop)..<stop
+            let loss = isStopped ? lastSeen : old.before ?? old.until + RoleTracker.pollInterval
+            let promotion = new.map { $0.after ?? $0.since - RoleTracker.pollInterval } ?? stop
+            let denied = unanswered.gaps(in: min(loss, promotion)..<promotion)
+            let isSameTerm = new?.member == old.member && new?.term == old.term
+            let election = Election(
+                oldLeader: old.member,
+                newLeader: new?.member,
+                term: new?.term,
+                isSameTerm: isSameTerm,
+                reusesTerm: false,
+                time: time,
+                error: RoleClaims.resolution
+            )
+            guard time.lowerBound >= earliest else { continue }
+            self.vacancies.append(
+                Vacancy(election: election, start: time.lowerBound, claimed: denied.gaps(in: time))
+            )
+            earliest = stop
+        }
+    }
+}

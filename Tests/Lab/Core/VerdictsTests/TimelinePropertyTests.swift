@@ -1,0 +1,170 @@
+import Basics
+import Faults
+import Histories
+import LabEvents
+import Testing
+import Timelines
+import Verdicts
+
+/// What holds for the timelines and limits of any history.
+@Suite struct TimelinePropertyTests {
+    private static let seeds = UInt64(1)...25
+    private static let second: Int64 = 1_000_000_000
+
+    /// Every kind of limit, each at this time or at a like share or count.
+    private static func limits(at milliseconds: Int) -> String {
+        let times = [
+            "writeOutage", "writeOutage.p50", "newLeaderWithin", "newLeaderWithin.p50",
+            "recoveryWithin",
+        ]
+        return times.map { "\($0)=\(milliseconds)ms " }.joined()
+            + "failedRequests=\(milliseconds / 200)% elections=\(milliseconds / 1_000)"
+    }
+
+    private func judge(
+        _ run: TimedRun,
+        _ limits: String,
+        unknown: [UnknownTime] = []
+    ) throws -> Judgement {
+        var history = run.history
+        history.header.append(.init("expected", limits))
+        let held = try #require(Expectations.recorded(in: history)).expectations
+        return Judgement(of: history, held: held, unknown: unknown, effort: .brief)
+    }
+
+    private func figures(of course: RunCourse) -> [Bounds] {
+        (course.writes.outages + course.reads.outages).map(\.bounds)
+            + course.leader.vacancies.map(\.bounds) + course.recoveries.map(\.bounds)
+    }
+
+    @Test(arguments: seeds)
+    func `changing an expectation changes no figure`(seed: UInt64) throws {
+        let run = try TimedRun.random(seed: seed)
+        let plain = run.course
+        let judgements = try [50, 600, 2_000, 9_000].map {
+            try self.judge(run, Self.limits(at: $0))
+        }
+        for judgement in judgements {
+            let course = judgement.course
+            #expect(course.writes.timeline == plain.writes.timeline)
+            #expect(course.leader.timeline == plain.leader.timeline)
+            #expect(
+                course.writes.outages == plain.writes.outages && course.outages == plain.outages
+            )
+            #expect(course.writes.resolution == plain.writes.resolution)
+            for (result, first) in zip(judgement.results, judgements[0].results) {
+                #expect(result.observed == first.observed, "\(result.name)")
+            }
+        }
+    }
+
+    @Test(arguments: seeds)
+    func `a higher limit never has a worse result`(seed: UInt64) throws {
+        let run = try TimedRun.random(seed: seed)
+        let order: [RunStatus] = [.violated, .inconclusive, .holds]
+        let ranks = try [50, 300, 600, 1_200, 2_000, 9_000].map { limit in
+            try self.judge(run, Self.limits(at: limit)).results.compactMap {
+                order.firstIndex(of: $0.status)
+            }
+        }
+        for (lower, higher) in zip(ranks, ranks.dropFirst()) {
+            #expect(zip(lower, higher).allSatisfy { $0 <= $1 }, "\(lower), \(higher)")
+        }
+    }
+
+    @Test(arguments: seeds)
+    func `marking a span unknown only widens bounds`(seed: UInt64) throws {
+        let run = try TimedRun.random(seed: seed)
+        var random = SeededRandom(seed: seed)
+        let marks = (0...random.below(4)).map { _ in
+            let start = Int64(random.below(20_000)) * TimedRun.millisecond
+            let length = Int64(random.below(4_000)) * TimedRun.millisecond
+            return UnknownTime(
+                start..<start + length,
+                UnknownReason("of a test", mayHaveServed: random.below(2) == 0)
+            )
+        }
+        let before = self.figures(of: run.course)
+        let after = self.figures(of: RunCourse(of: run.history, unknown: marks))
+        #expect(before.count == after.count)
+        for (narrow, wide) in zip(before, after) {
+            #expect(wide.least <= narrow.least && wide.most ?? .max >= narrow.most ?? .max)
+        }
+        for limit in [300, 1_200, 4_000] {
+            let known = try self.judge(run, Self.limits(at: limit)).results
+            let marked = try self.judge(run, Self.limits(at: limit), unknown: marks).results
+            for (old, new) in zip(known, marked) {
+                #expect(new.status == old.status || new.status == .inconclusive, "\(old.name)")
+            }
+        }
+    }
+
+    @Test(arguments: seeds)
+    func `a timeline has no holes, and each outage and election is in one row at most`(
+        seed: UInt64
+    ) throws {
+        let course = try TimedRun.random(seed: seed).course
+        for spans in [course.writes.timeline.spans, course.leader.timeline.spans] {
+            #expect(
+                zip(spans, spans.dropFirst()).allSatisfy {
+                    $0.time.upperBound == $1.time.lowerBound
+                }
+            )
+            #expect(spans.allSatisfy { $0.state != .unknown || !$0.reasons.isEmpty })
+        }
+        let outages = course.outages.compactMap(\.writeOutage).filter { $0.gap > 0 }.map(\.time)
+        let elections = course.outages.compactMap(\.vacancy?.time)
+        #expect(Set(outages).count == outages.count && Set(elections).count == elections.count)
+        #expect(self.figures(of: course).allSatisfy { $0.least <= $0.most ?? .max })
+    }
+
+    @Test func `the random runs meet and violate every limit`() throws {
+        var seen: [CheckName: Set<RunStatus>] = [:]
+        for seed in Self.seeds {
+            for limit in [300, 1_200] {
+                let results = try self.judge(TimedRun.random(seed: seed), Self.limits(at: limit))
+                    .results
+                for result in results where result.isApplicable {
+                    seen[result.name, default: []].insert(result.status)
+                }
+            }
+        }
+        #expect(
+            seen.count == 7 && seen.values.allSatisfy { $0.isSuperset(of: [.holds, .violated]) },
+            "\(seen)"
+        )
+    }
+
+    @Test func `a new reason reaches every limit`() throws {
+        var run = TimedRun { time, _ in
+            (4_000..<9_000).contains(time) ? .timeout : .write(term: time < 4_000 ? 2 : 3)
+        }
+        try run.fault("kill n1", ["n1"], 4_000..<5_000)
+        run.leads("n2", 3, at: 9_000)
+        for (member, since, until) in [("n2", 10, 14), ("n3", 11, 13)] as [(String, Int64, Int64)] {
+            var claim = LeaderClaim(
+                member: member,
+                service: "",
+                term: nil,
+                since: since * Self.second,
+                until: until * Self.second
+            )
+            claim.hasEnded = true
+            run.history.events.append(claim.event(at: claim.until))
+        }
+        let limits = Self.limits(at: 900) + " leaderOverlap=900ms"
+        let known = try self.judge(run, limits).results
+        #expect(known.count == 8 && known.allSatisfy { $0.status == .violated })
+        let storm = UnknownTime(
+            3 * Self.second..<15 * Self.second,
+            UnknownReason("of a solar storm")
+        )
+        for result in try self.judge(run, limits, unknown: [storm]).results {
+            #expect(
+                result.status == .inconclusive
+                    && result.sentence.contains("because of a solar storm"),
+                "\(result)"
+            )
+        }
+    }
+}

@@ -1,0 +1,148 @@
+import Faults
+import Histories
+import LabEvents
+import Testing
+import Timelines
+import Verdicts
+
+/// What counts against a limit, and in which row; times are milliseconds.
+@Suite struct TimelineTests {
+    private static let millisecond = TimedRun.millisecond
+
+    @Test(arguments: [
+        (["exited"], false, RunStatus.violated), (["killed", "exited"], false, .holds),
+        (["stopping", "exited"], true, .violated),
+    ])
+    func `only the steps' own loss of the quorum is excluded`(
+        states: [String],
+        isEvicted: Bool,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { time, _ in (2_000..<9_000).contains(time) ? .timeout : .write() }
+        for member in ["n1", "n2"] {
+            if isEvicted {
+                run.event(
+                    "container",
+                    [("member", member), ("kind", "livenessKill"), ("value", "1")],
+                    at: 1_999
+                )
+            }
+            for state in states {
+                run.event("member", [("member", member), ("state", state)], at: 2_000)
+            }
+            run.event("member", [("member", member), ("state", "started")], at: 8_500)
+        }
+        #expect(try run.result("writeOutage=3s").status == status)
+    }
+
+    @Test func `a step that keeps a dead member down takes the quorum away from then on`() throws {
+        var run = TimedRun { time, _ in (2_000..<9_000).contains(time) ? .timeout : .write() }
+        for member in ["n1", "n2"] {
+            run.event("member", [("member", member), ("state", "exited")], at: 2_000)
+        }
+        try run.fault("kill n1 n2", ["n1", "n2"], 4_000..<9_000)
+        run.history.events.removeAll { $0["state"] == "killed" }
+        #expect(run.course.majority.gaps == [4_000 * Self.millisecond..<9_000 * Self.millisecond])
+    }
+
+    @Test(arguments: ["writeOutage=500ms", "writeOutage.p99=500ms"])
+    func `a maximum and a high percentile see the same slow writes`(limit: String) throws {
+        let run = TimedRun { time, _ in
+            guard time >= 10_000 else { return .write() }
+            return time % 900 == 0 ? .write(after: 880) : .unsent
+        }
+        #expect(try run.result(limit).status == .violated)
+    }
+
+    @Test func `a maximum also sees the gaps below the floor`() throws {
+        let run = TimedRun { time, _ in time % 900 == 0 ? .write(after: 880) : .unsent }
+        #expect(run.gaps.isEmpty)
+        #expect(try run.result("writeOutage=500ms").status == .violated)
+        #expect(try run.result("writeOutage.p99=500ms").status == .inconclusive)
+        #expect(try run.result("writeOutage=1s").status == .holds)
+    }
+
+    @Test func `a long delay of the lab widens only the outage that it touches`() throws {
+        var run = TimedRun { time, _ in
+            (2_000..<6_000).contains(time) || (10_000..<13_000).contains(time) ? .timeout : .write()
+        }
+        run.event("delay", [("place", "link n1>n2"), ("length", "600000000")], at: 2_500)
+        #expect(run.course.writes.outages.map { $0.bounds.least / Self.millisecond } == [0, 2_901])
+        #expect(try run.result("writeOutage=2s").status == .violated)
+        let result = try run.result("writeOutage=3500ms")
+        #expect(
+            result.status == .inconclusive && result.sentence.hasSuffix("the lab itself was late.")
+        )
+    }
+
+    @Test func `an election counts for the step whose member is still returning`() throws {
+        var run = TimedRun { time, member in
+            let isAway = member == 3 && (1_000..<14_000).contains(time)
+            return isAway || (13_000..<14_000).contains(time)
+                ? .timeout : .write(term: time < 14_000 ? 2 : 9)
+        }
+        try run.fault("isolate n3", ["n3>n1", "n1>n3", "n3>n2", "n2>n3"], 1_000..<8_000)
+        try run.fault("slow n1 n2 1ms", ["n1>n2"], 9_000..<9_500)
+        run.leads("", 2, at: 13_000)
+        run.leads("n2", 9, at: 14_000)
+        #expect(
+            run.course.elections.map(\.fault) == [0]
+                && run.course.writes.outages.map(\.fault) == [0]
+        )
+    }
+
+    @Test func `a primary that is cut off from its only standby may be lost from then on`() throws {
+        var run = TimedRun { _, _ in .write(term: 0) }
+        run.history.header = [.init("system", "toy")]
+        run.event("voters", [("members", "n1,n2")], at: 0)
+        try run.fault("isolate n1", ["n1>n2", "n2>n1"], 2_000..<7_000)
+        run.leads("n2", 3, at: 5_000)
+        #expect(run.course.elections.map(\.lengthText) == ["up to 3.00 s"])
+        #expect(try run.result("newLeaderWithin=1500ms").status == .inconclusive)
+    }
+
+    @Test func `a further service has elections of its own`() throws {
+        var run = TimedRun { _, _ in .write(term: 0) }
+        run.history.header = [.init("system", "toy")]
+        run.event("voters", [("members", "n1,n2,n3")], at: 0)
+        try run.fault("kill c1", ["c1"], 4_000..<9_000)
+        for (member, since, until) in [("c1", 100, 3_900), ("c2", 6_200, 19_000)]
+            as [(String, Int64, Int64)]
+        {
+            let claim = LeaderClaim(
+                member: member,
+                service: "c",
+                term: nil,
+                since: since * Self.millisecond,
+                until: until * Self.millisecond
+            )
+            run.history.events.append(claim.event(at: claim.until))
+        }
+        let elections = run.course.serviceLeaders.flatMap(\.leader.vacancies)
+        #expect(elections.map(\.newLeader) == ["c2"] && elections.map(\.fault) == [0])
+        #expect(elections.map(\.bounds.least) == [2_000 * Self.millisecond])
+        #expect(elections.map(\.bounds.most) == [2_200 * Self.millisecond])
+    }
+
+    @Test func `a request without a connection also waits for the election after it`() {
+        var run = TimedRun { time, member in
+            guard member == 1 else { return .unsent }
+            if (2_000..<2_900).contains(time) { return .error("unavailable") }
+            return .write(after: (2_900..<3_500).contains(time) ? 3_500 - time : 1)
+        }
+        run.event("loadEnd", [], at: 20_000)
+        let application = run.course.failedRequests.application
+        #expect((400...560).contains((application.failedTime ?? 0) / Self.millisecond))
+        #expect((840...960).contains((application.failedTimeMax ?? 0) / Self.millisecond))
+    }
+
+    @Test
+    func `the application's share on a system follows the workload, and not the canary's key`() {
+        var run = TimedRun { time, _ in time % 40 == 0 ? .error("shard is down") : .write(term: 0) }
+        run.history.header = [.init("system", "toy")]
+        for index in run.history.operations.indices where index % 10 == 1 {
+            run.history.operations[index].process = History.firstCanaryProcess
+        }
+        #expect(run.course.failedRequests.application.share > 0.45)
+    }
+}
