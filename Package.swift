@@ -195,8 +195,8 @@ let package = Package(
         core(
             "Lab/Core/Verdicts",
             [
-                "Checkers", "Faults", "Histories", "LabEvents", "TerminalText", "Timelines",
-                "Workloads",
+                "Checkers", "ClusterModel", "Faults", "Histories", "LabEvents", "TerminalText",
+                "Timelines", "Workloads",
             ]
         ),
         core(
@@ -536,10 +536,10 @@ let package = Package(
         tests(
             "Lab/Core/VerdictsTests",
             [
-                "Assessments", "Basics", "Checkers", "Faults", "Histories", "LabEvents",
-                "Timelines", "Verdicts",
+                "Assessments", "Basics", "Checkers", "ClusterModel", "Faults", "Histories",
+                "LabEvents", "Timelines", "Verdicts",
             ],
-            exclude: ["wording.txt"]
+            exclude: ["declared-exits.jsonl", "wording.txt"]
         ),
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),

@@ -22,3 +22,8 @@ system:
       ready: {output: Waiting for connections}
       init: [python3, initiate.py, mongo1, mongo2, mongo3]
       role: client
+      # It aborts (128 + 6) if its disk fails.
+      exits:
+        - {status: error, when: [stopped, cutOff, removed, deposed, diskError]}
+        - {status: 134, when: diskError}
+        - {status: any, when: damagedFiles, panics: true}

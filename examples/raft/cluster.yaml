@@ -13,3 +13,6 @@ system:
       role: client
       terms: true
       quorum: majority
+      # It catches no error of its disk.
+      exits:
+        - {status: 1, when: [diskError, damagedFiles], panics: true}

@@ -16,6 +16,8 @@ package struct ReplicatedSystem: Codable, Hashable, Sendable {
         package var reportsTerms: Bool?
         /// Nil if it is unknown.
         package var quorum: Quorum?
+        /// Nil for the default.
+        package var exits: ExitDeclaration?
         package var initialization: Initialization?
         /// The zones of its members, in turn; nil for those of the cluster.
         package var zones: [String]?

@@ -11,6 +11,8 @@ package struct StoreProfile: Codable, Hashable, Sendable {
     /// Whether a member reports readiness with sd_notify.
     package var notifies = false
     package var lacks: [StoreFeature] = [.etcdFiles]
+    /// Nil for etcd's.
+    package var exits: ExitDeclaration?
 
     package init() {}
 

@@ -21,6 +21,11 @@ package enum HeaderKey: String {
     /// The same for a setting of a system's client.
     package static let settingPrefix = "setting."
 
+    /// The name of the field with the declared exits of a service, or of the cluster's own store.
+    package static func exits(ofService service: String?) -> String {
+        service.map { "exits.\($0)" } ?? "exits"
+    }
+
     /// The fields that have a value.
     package static func fields(_ values: KeyValuePairs<HeaderKey, String?>) -> [LabEvent.Field] {
         values.compactMap { key, value in value.map { LabEvent.Field(key.rawValue, $0) } }

@@ -83,6 +83,8 @@ public struct History: Sendable {
 
     /// Whether the file it was read from ended in a line cut short, as after a crash of the lab.
     public var isTruncated = false
+    /// Whether the file it was read from lacks the closing event that its version requires.
+    public var lacksEnd = false
     /// Nil unless it was read from another tool's file.
     package var imported: ImportedSource?
 

@@ -10,6 +10,7 @@ public struct HistoryReader: Sendable {
     var json = JSONReader([], depthMax: 72, readsLines: true)
     private let names = FieldTable()
     private var line = 0
+    private var hasEnd = false
     /// The start of a line that has not ended; `json` gets whole lines only, and so each byte once.
     private var unended: [UInt8] = []
     /// The version of the format that the header names; nil until the header's line has ended.
@@ -31,6 +32,8 @@ public struct HistoryReader: Sendable {
     private var hasValueSteps: Bool {
         self.version ?? 0 >= HistoryWriter.formatVersionWithValueSteps
     }
+
+    private var needsEnd: Bool { self.version ?? 0 >= HistoryWriter.formatVersionWithEnd }
 
     var hasSubject: Bool { self.version ?? 0 >= HistoryWriter.formatVersionWithSubject }
 
@@ -78,6 +81,7 @@ public struct HistoryReader: Sendable {
                 self.history.isTruncated = true
             }
         }
+        self.history.lacksEnd = self.needsEnd && !self.hasEnd
         return self.history
     }
 
@@ -427,7 +431,13 @@ extension HistoryReader {
         if self.version ?? 0 <= HistoryWriter.formatVersionWithTypedEvents {
             event.migrateFromVersion5()
         }
-        self.history.events.append(event)
+        if !self.needsEnd { event.migrateFromVersion10() }
+        // The closing event is a mark of the file, and says nothing about the run.
+        if self.needsEnd, event.name == HistoryWriter.endEventName {
+            self.hasEnd = true
+        } else {
+            self.history.events.append(event)
+        }
     }
 
     static func time(_ line: HistoryLine) throws -> Int64 {

@@ -55,8 +55,12 @@ public struct HistoryWriter: Sendable {
     private static let formatVersionWithAPIReads: Int64 = 9
     /// The version with the header field `subject`, and with the verb of each operation of a system.
     static let formatVersionWithSubject: Int64 = 10
+    /// The version with declared exits, and with a closing event.
+    public static let formatVersionWithEnd: Int64 = 11
+    /// The name of that event.
+    static let endEventName = "end"
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 10
+    public static let formatVersionMax: Int64 = 11
 
     public init() {}
 
@@ -82,6 +86,11 @@ public struct HistoryWriter: Sendable {
         }
         if fields.contains(where: { $0.name == HeaderKey.subject.rawValue }) {
             needed = Self.formatVersionWithSubject
+        }
+        if fields.contains(where: {
+            $0.name.prefix { $0 != "." } == HeaderKey.exits(ofService: nil)
+        }) {
+            needed = Self.formatVersionWithEnd
         }
         self.version = max(needed, versionMin)
         self.number("version", self.version)
@@ -144,6 +153,12 @@ public struct HistoryWriter: Sendable {
         self.endLine()
     }
 
+    /// Appends the last line, by which a reader knows that nothing is missing; older versions have none.
+    public mutating func end(at time: Int64) {
+        guard self.version >= Self.formatVersionWithEnd else { return }
+        self.event(LabEvent(time: time, name: Self.endEventName))
+    }
+
     /// Appends a whole history: header, records in order of time, open operations without an end.
     public mutating func write(_ history: History) {
         let isPlain = history.nestedCalls.isEmpty && history.lockCalls.isEmpty
@@ -164,6 +179,7 @@ public struct HistoryWriter: Sendable {
             case .event(let position): self.event(history.events[position])
             }
         }
+        if !history.lacksEnd { self.end(at: history.events.map(\.time).max() ?? 0) }
     }
 }
 

@@ -33,6 +33,23 @@ extension LabEvent {
         }
     }
 
+    /// Marks the start limit, and the crash reports of Python, Java and Rust, which versions 1 to 10 only quoted.
+    mutating func migrateFromVersion10() {
+        switch self.name {
+        case "member" where self["startLimit"] == nil:
+            guard self["detail"]?.hasPrefix("start limit") ?? false else { return }
+            self.fields.append(Field("startLimit", "yes"))
+        // Their mark was a phrase anywhere in the log, and neither Go nor Swift ends a panic with status 1.
+        case "crash" where self["panic"] == nil && self["status"] != nil || self["status"] == "1":
+            let lines = (self["log"] ?? "").split(whereSeparator: \.isNewline).map(String.init)
+            self.fields.removeAll { $0.name == "panic" }
+            if let report = CrashReport(endOf: lines), report.signal == nil {
+                self.fields.append(Field("panic", "yes"))
+            }
+        default: break
+        }
+    }
+
     /// From `SIGKILL` or `signal 11`; 0 for a sent signal whose number makes no difference.
     private var formerSignal: Int? {
         guard let detail = self["detail"] else { return nil }

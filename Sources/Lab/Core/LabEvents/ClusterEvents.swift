@@ -67,6 +67,17 @@ package struct MemberStateEvent: RunEvent {
         case unreachable, unobserved
     }
 
+    /// Who ended a process, or told it to stop.
+    package enum Sender: String, Codable, Sendable {
+        /// A step, or the lab's own work.
+        case lab
+        /// A container's probe or memory limit.
+        case container
+        /// The watchdog or a timeout of the member's unit.
+        case systemd
+        case outside
+    }
+
     package static let eventName = "member"
 
     package var member: String
@@ -74,12 +85,16 @@ package struct MemberStateEvent: RunEvent {
     package var pid: Int32?
     /// The signal that the lab sent, or that ended the process.
     package var signal: Int32?
+    /// For `exited` without a signal; histories before version 11 lack it.
+    package var exitStatus: Int32?
+    /// For `exited`; nil if the process ended by itself, and in histories before version 11.
+    package var sender: Sender?
     /// Text for people.
     package var detail: String?
     /// For `stopping` and `paused`, whether the request came from outside the lab.
     package var isExternal = false
-    /// For `failed`, whether the start limit prevented a restart; it is derived on reading.
-    package private(set) var isAtStartLimit = false
+    /// For `failed`, whether the start limit prevented a restart.
+    package var isAtStartLimit = false
 
     package init(_ state: State, of member: String) {
         self.member = member
@@ -95,13 +110,17 @@ package struct MemberStateEvent: RunEvent {
         self.signal = event.number("signal")
         self.detail = event["detail"]
         self.isExternal = event.flag("external")
-        self.isAtStartLimit = self.detail?.hasPrefix("start limit") ?? false
+        self.isAtStartLimit = event.flag("startLimit")
+        self.exitStatus = event.number("status")
+        self.sender = event["sender"].flatMap(Sender.init)
     }
 
     package var fields: [LabEvent.Field] {
         .present([
             "member": self.member, "state": self.state.rawValue, "pid": self.pid,
             "detail": self.detail, "signal": self.signal, "external": self.isExternal,
+            "status": self.exitStatus, "sender": self.sender?.rawValue,
+            "startLimit": self.isAtStartLimit,
         ])
     }
 }

@@ -1,11 +1,17 @@
+import ClusterModel
 package import Histories
 
-/// A member's process ended with an error status, a fatal signal or a panic.
+/// A member's process ended with an error status or a signal, or its log ends with a panic.
 ///
-/// The event holds only facts. `CrashReview` decides whether a fault excuses it.
+/// The event holds only facts. `CrashReview` decides whether a declaration excuses it.
 package struct MemberCrash: RunEvent, Hashable {
-    /// A signal other than SIGKILL from the lab or from systemd.
+    /// A signal other than SIGKILL from the lab, from systemd or from a container probe.
     package struct SentSignal: Sendable, Hashable {
+        /// How long a process may take to end after a signal, in nanoseconds.
+        private static let grace: Int64 = 30_000_000_000
+        /// SIGPIPE, SIGCHLD to SIGURG, and SIGWINCH.
+        private static let harmless: Set<Int32> = [13, 17, 18, 19, 20, 21, 22, 23, 28]
+
         package var signal: Int32
         package var time: Int64
 
@@ -13,13 +19,14 @@ package struct MemberCrash: RunEvent, Hashable {
             self.signal = signal
             self.time = time
         }
+
+        /// Whether a process that ends at that time may be obeying it.
+        package func asksToStop(at time: Int64) -> Bool {
+            self.time >= time - Self.grace && !Self.harmless.contains(self.signal)
+        }
     }
 
     package static let eventName = "crash"
-    /// The signals that a process raises at itself.
-    package static let fatalSignals: [Int32: String] = [
-        4: "SIGILL", 5: "SIGTRAP", 6: "SIGABRT", 7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV",
-    ]
 
     package let member: String
     /// Nil if the process is older than the run.
@@ -29,12 +36,13 @@ package struct MemberCrash: RunEvent, Hashable {
     package var exitStatus: Int32?
     package var signal: Int32?
     package var sent: SentSignal?
+    /// Whether its log ends with a `CrashReport`.
     package var isPanic = false
     /// The first line of the panic or fatal error.
     package var firstLine: String?
-    /// The lines from that one on, or else the last lines.
+    /// The start of the panic, or else the first error and the last lines.
     package var log: [String] = []
-    /// A cause in the machine that these lines name, such as a lack of memory.
+    /// A cause in the machine that its last words name, such as a lack of memory.
     package var machineError: String?
 
     package init(member: String) { self.member = member }
@@ -65,36 +73,21 @@ package struct MemberCrash: RunEvent, Hashable {
         ])
     }
 
-    /// The name of the signal, unless only another process can have sent it.
-    package var fatalSignal: String? { self.signal.flatMap { Self.fatalSignals[$0] } }
-
-    /// Whether the language's runtime ended the process, as for a null pointer or a bad index.
-    ///
-    /// An exception that a program has caught and logged must not match.
-    package var isRuntimeError: Bool {
-        func hasAny(_ causes: String..., in lines: [String]) -> Bool {
-            lines.contains { line in causes.contains { line.contains($0) } }
+    /// The signal that ended it, which a start script reports as the status 128 + N.
+    package var endingSignal: Int32? {
+        if let signal = self.signal { return signal }
+        return self.exitStatus.flatMap {
+            ExitDeclaration.signalStatuses.contains($0) ? $0 - 128 : nil
         }
-        let isGo = self.firstLine?.contains("runtime error") ?? false
-        let uncaught = self.log.filter { $0.hasPrefix("Exception in thread \"main\"") }
-        let isJava = hasAny(
-            "NullPointerException",
-            "OutOfBoundsException",
-            "ClassCastException",
-            in: uncaught
-        )
-        let isRust =
-            self.exitStatus == 101
-            && hasAny("index out of bounds", "on a `None` value", "with overflow", in: self.log)
-        let pythonErrors = [
-            "IndexError:", "KeyError:", "TypeError:", "AttributeError:", "NameError:",
-            "ZeroDivisionError:",
-        ]
-        let isPython =
-            self.exitStatus == 1 && pythonErrors.contains { self.log.last?.hasPrefix($0) ?? false }
-        return isGo || isJava || isRust || isPython
     }
 
-    /// Whether the exit is a failure, whatever the log says.
-    package var hasFailed: Bool { self.exitStatus ?? 0 != 0 || self.fatalSignal != nil }
+    /// The status of a crash, with 128 + N for a signal.
+    ///
+    /// It is nil for the status 0, for SIGKILL, for the signal that was sent, and for an unseen exit.
+    package var failedStatus: Int32? {
+        guard let signal = self.endingSignal else {
+            return self.exitStatus == 0 ? nil : self.exitStatus
+        }
+        return signal == 9 || signal == self.sent?.signal ? nil : 128 &+ signal
+    }
 }

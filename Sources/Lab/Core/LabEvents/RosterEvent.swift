@@ -19,6 +19,11 @@ package struct RosterEvent: RunEvent, Hashable {
             self.version = version
         }
 
+        /// Whether it runs etcd or `ternd`; a user's service may also be called `tern`, but has no version.
+        package var isBuiltInStore: Bool {
+            self.kind == "etcd" || self.kind == "tern" && !self.version.isEmpty
+        }
+
         fileprivate init?(_ field: LabEvent.Field) {
             let words = field.value.split(separator: " ", maxSplits: 2).map(String.init)
             guard let role = words.first, role == "voter" || role == "learner" else { return nil }

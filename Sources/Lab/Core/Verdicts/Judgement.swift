@@ -100,7 +100,10 @@ package final class Judgement: Sendable {
         }
         let leaders = LeaderReview(course: course)
         if let violation = leaders.violation { outcome.violations.append(violation) }
-        Self.checkAgreement(in: course, held: expectations, &outcome)
+        if let doubt = Self.doubt(aboutEndOf: course) { outcome.doubt(.incompleteHistory, doubt) }
+        if let difference = AgreementChecker.difference(in: course) {
+            outcome.violations.append(difference)
+        }
         outcome.weigh(history, least: expectations.operationsMin, results: results)
         // Each undecided check is a reason for doubt, unless nothing at all was answered.
         let lacksAnswers = checks.sweep.ok == 0 && expectations.operationsMin > 0
@@ -165,20 +168,14 @@ package final class Judgement: Sendable {
         self.reviews = nil
     }
 
-    private static func checkAgreement(
-        in course: RunCourse,
-        held expectations: Expectations,
-        _ outcome: inout CheckOutcome
-    ) {
-        if course.history.isTruncated, expectations.agreement {
-            outcome.doubt(
-                .incompleteHistory,
-                "The last line of the history is truncated and was ignored."
-            )
+    /// A file that was cut off lacks its last events, which include the crashes.
+    private static func doubt(aboutEndOf course: RunCourse) -> String? {
+        if course.history.isTruncated {
+            return "The last line of the history is truncated and was ignored."
         }
-        if let difference = AgreementChecker.difference(in: course) {
-            outcome.violations.append(difference)
-        }
+        // An unfinished run has this doubt already.
+        return course.history.lacksEnd && !course.isUnfinished
+            ? "The end of the history is missing." : nil
     }
 
     /// A violation outweighs doubt, and a fault that did not take effect or did not heal is doubt.

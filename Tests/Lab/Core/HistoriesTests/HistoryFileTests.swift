@@ -132,8 +132,8 @@ extension HistoryFileTests {
     @Test(
         arguments: [
             (
-                "{\"type\":\"header\",\"version\":11}",
-                "has format version 11, but only versions 1 to 10 are supported"
+                "{\"type\":\"header\",\"version\":12}",
+                "has format version 12, but only versions 1 to 11 are supported"
             ),
             ("{\"type\":\"header\",\"seed\":2}", "is a header without a version"),
             (

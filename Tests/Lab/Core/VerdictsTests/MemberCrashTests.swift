@@ -69,7 +69,8 @@ import Verdicts
             ("corrupt n2 db", .error, 0...13, true), ("remove n1", .panic, 0...11, false),
             ("remove n1", .segfault, 0...11, true), ("replace n1", .refusal, 12...13, false),
             ("replace n1", .error, 12...13, true), ("replace n1", .refusal, 12...21, true),
-            ("upgrade n1 --store tern", .refusal, 12...13, false),
+            ("upgrade n1 --store tern", .refusal, 12...13, true),
+            ("replace n1", .panic, 12...13, true),
             ("upgrade n1 --store tern", .panic, 0...13, true),
             ("upgrade n1 --store tern", .segfault, 12...13, true),
         ] as [(String, Exit, ClosedRange<Int64>, Bool)]
@@ -89,7 +90,8 @@ import Verdicts
 
     @Test(
         arguments: [
-            (11, 99, .segfault, false), (15, 99, .panic, false), (15, 99, .segfault, true),
+            (11, 99, .segfault, false), (15, 99, .panic, true), (15, 99, .segfault, true),
+            (15, 99, .error, false),
             (1, 5, .error, true),
         ] as [(Int32, Int64, Exit, Bool)]
     )
@@ -108,7 +110,7 @@ import Verdicts
     @Test(
         arguments: [
             (0, [15], true), (12, [15], false), (13, [15], false), (16, [15], true),
-            (13, [11, 15], false), (12, [], false), (16, [25], true),
+            (13, [11, 15], false), (12, [], false), (16, [25], false),
         ] as [(Int64, [Int64], Bool)]
     )
     func `an old disk excuses every start on the copy, but not the replacement`(
@@ -163,6 +165,49 @@ import Verdicts
         #expect((verdict.status == .violated) == phases.contains(.load))
     }
 
+    @Test(
+        arguments: [
+            (nil, 13, "signal 13"), (139, nil, "signal 11"), (nil, 15, "signal 15"),
+            (255, nil, "exit status 255"), (nil, 9, nil), (137, nil, nil), (0, nil, nil),
+        ] as [(Int32?, Int32?, String?)]
+    )
+    func `every signal but SIGKILL is a crash, also behind a start script, and no log makes one`(
+        status: Int32?,
+        signal: Int32?,
+        exit: String?
+    ) throws {
+        let verdict = try self.judge(.panic, 0...1) {
+            ($0.exitStatus, $0.signal) = (status, signal)
+        }
+        let sentence = exit.map { "n1 crashed with \($0) while no fault was active on it." }
+        #expect(verdict.outcome.violations.first?.sentence == sentence)
+    }
+
+    @Test func `a new release that panics has crashed, although its upgrade failed`() throws {
+        let failure = ProbeResult(phase: .during, name: "n1", passed: false)
+        let verdict = try self.judge(
+            .panic,
+            12...13,
+            under: "upgrade n1 --store tern",
+            probes: [failure]
+        ) {
+            $0.wasReady = false
+        }
+        #expect(verdict.status == .violated)
+    }
+
+    @Test func `an error status in a shutdown is named`() throws {
+        let verdict = try self.judge(.error, 0...5) {
+            $0.sent = .init(signal: 15, time: 4 * Self.second)
+        }
+        #expect(verdict.remarks.contains { $0.hasPrefix("n1 exited with status 2") })
+    }
+
+    @Test func `a log excuses no fatal signal`() throws {
+        let verdict = try self.judge(.segfault, 0...1) { $0.machineError = "out of memory" }
+        #expect(verdict.status == .violated)
+    }
+
     @Test func `a cause in the machine is inconclusive`() throws {
         let verdict = try self.judge(.panic, 0...1) { $0.machineError = "out of memory" }
         #expect(
@@ -212,10 +257,10 @@ import Verdicts
         #expect(verdict.outcome.violations.count == count)
     }
 
-    @Test(arguments: [("panic: runtime error: index out of range", 1), ("panic: no space", 0)])
-    func `a full disk excuses no runtime error of a system`(line: String, count: Int) throws {
-        let verdict = try self.judge(.panic, 0...11, under: "full-disk n1", system: "toy") {
-            $0.firstLine = line
+    @Test(arguments: [(Exit.panic, 1), (.error, 0)])
+    func `a full disk excuses no panic of a system`(exit: Exit, count: Int) throws {
+        let verdict = try self.judge(exit, 0...11, under: "full-disk n1", system: "toy") {
+            $0.machineError = "no space left on device"
         }
         #expect(verdict.outcome.violations.count == count)
     }

@@ -1,5 +1,6 @@
 import Basics
 import Checkers
+import ClusterModel
 import Faults
 import Histories
 import LabEvents
@@ -7,13 +8,17 @@ import Testing
 import Timelines
 import Verdicts
 
-/// The system has db1 to db3 and the etcd member n1, and its load lasts from 1 s to 60 s.
+/// The system has db1 to db3, metrics1 and the etcd member n1, and its load lasts from 1 s to 60 s.
 @Suite struct SelfFencingTests {
     private static let second: Int64 = 1_000_000_000
-    private static let members = ["db1", "db2", "db3", "n1"]
+    private static let members = ["db1", "db2", "db3", "metrics1", "n1"]
 
     /// The fault lasts from 10 s to 20 s.
-    private func history(under text: String, _ events: [LabEvent]) throws -> History {
+    private func history(
+        under text: String,
+        _ events: [LabEvent],
+        exits: String? = nil
+    ) throws -> History {
         let fault = try Fault(parsing: text)
         var resolver = TargetResolver(
             members: Self.members,
@@ -32,12 +37,12 @@ import Verdicts
             RosterEvent.Entry(
                 member: $0,
                 isLearner: false,
-                kind: $0 == "n1" ? "etcd" : "db",
+                kind: $0 == "n1" ? "etcd" : String($0.dropLast()),
                 version: ""
             )
         }
         var history = History()
-        history.header = HeaderKey.fields([.system: "toy"])
+        history.header = HeaderKey.fields([.system: "toy"]) + .present(["exits.db": exits])
         history.events =
             events + [
                 RosterEvent(entries: entries).event(at: 0), RunPhase.load.event(at: Self.second),
@@ -57,6 +62,7 @@ import Verdicts
             ("kill db2", "db1", 0...11, false), ("kill db1", "db1", 19...21, false),
             ("isolate db1", "db1", 0...9, false), ("isolate db1", "db1", 0...31, false),
             ("isolate db1", "db1", 21...22, false), ("isolate n1", "n1", 0...11, false),
+            ("kill metrics1", "db1", 0...11, false),
         ] as [(String, String, ClosedRange<Int64>, Bool)]
     )
     func `only a process that was cut off may exit, and never of a fatal signal`(
@@ -114,9 +120,9 @@ import Verdicts
         )
         let stop = MemberStateEvent(.stopping, of: "db2").event(at: 12 * Self.second)
         let history = try self.history(under: first, [stop])
-        let explanation = SelfFencing(in: history, faults: history.faults + [step])
-            .explanation(forExitOf: "db1", signal: nil, startedAt: 0, at: 13 * Self.second)
-        #expect(explanation == (isCutOff ? .cutOff : nil))
+        let certainty = CutOff(in: history, faults: history.faults + [step])
+            .certainty(of: "db1", startedAt: 0, at: 13 * Self.second)
+        #expect(certainty == (isCutOff ? .certain : nil))
     }
 
     /// The isolation of db3 begins at 10 s.
@@ -136,39 +142,96 @@ import Verdicts
             MemberStateEvent(.ready, of: "db2").event(at: readyAt * Self.second),
         ]
         let history = try self.history(under: "isolate db3", restart)
-        let explanation = SelfFencing(in: history, faults: history.faults + [upgrade])
-            .explanation(forExitOf: "db1", signal: nil, startedAt: 0, at: 13 * Self.second)
-        #expect(explanation == (isCutOff ? .cutOff : nil))
+        let certainty = CutOff(in: history, faults: history.faults + [upgrade])
+            .certainty(of: "db1", startedAt: 0, at: 13 * Self.second)
+        #expect(certainty == (isCutOff ? .certain : nil))
     }
 
-    @Test(arguments: [
-        ("IndexError: list index out of range", Int32(1), true),
-        ("ConnectionError: no quorum", 1, false),
-        ("Exception in thread \"main\" java.lang.NullPointerException", 1, true),
-        ("WARN ignored java.lang.NullPointerException", 1, false),
-        ("called `Option::unwrap()` on a `None` value", 101, true), ("lost the lease", 101, false),
-    ])
-    func `runtime errors of other languages are told from deliberate exits`(
-        line: String,
+    private func judge(
         status: Int32,
-        isError: Bool
-    ) {
+        isPanic: Bool = false,
+        under fault: String,
+        exits: String?
+    ) throws -> Judgement {
         var crash = MemberCrash(member: "db1")
-        (crash.log, crash.exitStatus) = ([line], status)
-        #expect(crash.isRuntimeError == isError)
+        (crash.exitStatus, crash.isPanic) = (status, isPanic)
+        let history = try self.history(
+            under: fault,
+            [crash.event(at: 11 * Self.second)],
+            exits: exits
+        )
+        return Judgement(of: history, held: .unspoken)
     }
 
     @Test(
         arguments: [
-            ("isolate db1", "db1", "panic: lost the quorum", true),
-            ("isolate db1", "db1", "panic: runtime error: index out of range", false),
+            (nil, 255, false, true), (nil, 139, false, false), (nil, 1, true, false),
+            ("none", 1, false, false), ("3:cutOff,deposed", 3, false, true),
+            ("3:cutOff", 1, false, false), ("3:deposed", 3, false, false),
+            ("3:cutOff", 3, true, false), ("1:stopped 2,3:cutOff:panics", 3, true, true),
+            ("134:cutOff", 134, false, true), ("any:cutOff", 139, false, true),
+        ] as [(String?, Int32, Bool, Bool)]
+    )
+    func `a declaration replaces the default, and excuses by status and situation`(
+        exits: String?,
+        status: Int32,
+        isPanic: Bool,
+        isExcused: Bool
+    ) throws {
+        let verdict = try self.judge(
+            status: status,
+            isPanic: isPanic,
+            under: "isolate db1",
+            exits: exits
+        )
+        #expect(verdict.outcome.violations.map(\.kind) == (isExcused ? [] : [.memberCrash]))
+    }
+
+    @Test func `a verdict shows the declaration that would excuse an exit, if one could`() throws {
+        let cutOff = try self.judge(
+            status: 2,
+            isPanic: true,
+            under: "isolate db1",
+            exits: "1:stopped"
+        )
+        let wider = "exits: [{status: 1, when: stopped}, {status: 2, when: cutOff, panics: true}]"
+        #expect(cutOff.remarks.contains { $0.hasSuffix(wider) })
+        let connected = try self.judge(status: 2, under: "kill metrics1", exits: nil)
+        #expect(connected.status == .violated && !connected.remarks.joined().contains("exits:"))
+    }
+
+    @Test func `a possible cut is no doubt for a member that may not exit when it is cut off`()
+        throws
+    {
+        #expect(
+            try self.judge(status: 1, under: "lossy db1 db2 90%", exits: "none").status == .violated
+        )
+    }
+
+    @Test func `a declaration with an unknown word convicts nobody`() throws {
+        let verdict = try self.judge(status: 1, under: "isolate db1", exits: "1:bored")
+        #expect(verdict.outcome.violations.isEmpty)
+        #expect(verdict.undecided.map(\.reason).contains(.incompleteHistory))
+    }
+
+    @Test(arguments: [ExitDeclaration.system, .store(hasDependencies: true), ExitDeclaration([])])
+    func `a declaration is read from the header as it was written`(_ declaration: ExitDeclaration) {
+        var history = History()
+        history.header = [declaration.field(forService: "db"), declaration.field(forService: nil)]
+        #expect(history.exitDeclaration(ofService: "db") == declaration)
+        #expect(history.exitDeclaration(ofService: nil) == declaration)
+    }
+
+    @Test(
+        arguments: [
+            ("isolate db1", "db1", "panic: lost the quorum", false),
             ("move-leader db2", "db1", nil, true), ("move-leader db2", "db3", nil, false),
             ("move-leader db2", "db1", "panic: no longer the leader", false),
-            ("remove db1", "db1", "panic: no longer a member", true),
-            ("remove db1", "db1", "panic: runtime error: index out of range", false),
+            ("remove db1", "db1", "panic: no longer a member", false),
+            ("remove db1", "db1", nil, true),
         ] as [(String, String, String?, Bool)]
     )
-    func `a runtime error is never excused, and a hand-over excuses the old leader's orderly exit`(
+    func `the default excuses no panic, but the orderly exit of a deposed or removed member`(
         fault: String,
         member: String,
         panic: String?,
@@ -217,9 +280,9 @@ import Verdicts
         var faults = history.faults
         faults[0].outcome = isEffective ? .effective : .ineffective
         faults[0].probes = row.spared.map { .spared($0, "had no failed sync") }
-        let explanation = SelfFencing(in: history, faults: faults)
-            .explanation(forExitOf: "db3", signal: nil, startedAt: 0, at: 11 * Self.second)
-        #expect((explanation == .cutOff) == row.isCutOff)
+        let certainty = CutOff(in: history, faults: faults)
+            .certainty(of: "db3", startedAt: 0, at: 11 * Self.second)
+        #expect((certainty == .certain) == row.isCutOff)
     }
 
     @Test func `old-disk hides no SIGKILL from outside`() throws {

@@ -56,6 +56,54 @@ import Testing
         #expect(crashes.map(\.machineError) == ["out of memory", nil, nil])
     }
 
+    @Test func `a clean exit is no crash, whatever the log says`() throws {
+        #expect(try self.crashes([("panic: only words\n", 0)], hasOffsets: true).isEmpty)
+    }
+
+    @Test func `a trace in a log convicts only the exit that follows it`() throws {
+        let trace = "Traceback:\n  File \"a.py\", line 1\nOSError: refused\n"
+        let crashes = try self.crashes(
+            [(trace, 1), (trace + "no quorum\n", 1), (trace, nil)],
+            then: trace,
+            hasOffsets: true
+        )
+        #expect(crashes.map(\.isPanic) == [true, false])
+    }
+
+    @Test func `the first error and the end are quoted`() throws {
+        let dump = (1...120).map { "counter \($0)\n" }.joined()
+        let output = "starting\nError: out of memory for one request\nanother error\n" + dump
+        let crash = try #require(try self.crashes([(output, 139)], hasOffsets: true).first)
+        #expect(crash.log.prefix(2) == ["Error: out of memory for one request", "…"])
+        #expect(crash.log.last == "counter 120" && crash.machineError == nil)
+    }
+
+    @Test(
+        arguments: [
+            (nil, 13, nil, true), (nil, 9, .outside, false), (.lab, 15, .lab, false),
+            (.container, 15, .container, false), (.lab, 11, .lab, true),
+        ] as [(MemberStateEvent.Sender?, Int32, MemberStateEvent.Sender?, Bool)]
+    )
+    func `an exit knows who asked for it, and only the signal that was sent is no crash`(
+        terminator: MemberStateEvent.Sender?,
+        signal: Int32,
+        sender: MemberStateEvent.Sender?,
+        isCrash: Bool
+    ) {
+        var lives = ProcessLives()
+        var request = MemberEvent(.killed, member: "n1", pid: nil)
+        (request.signal, request.sender) = (15, terminator)
+        if terminator != nil { lives.take(request) }
+        var exit = MemberEvent(.exited, member: "n1", pid: nil)
+        exit.signal = signal
+        lives.take(exit)
+        #expect(lives.senderOfExit(of: "n1") == sender)
+        #expect(
+            lives.crashes(of: "n1", log: MemberOutput(path: "/dev/null"), origin: 0).isEmpty
+                != isCrash
+        )
+    }
+
     @Test(arguments: [true, false])
     func `a kill does not hide a panic`(_ hasOffsets: Bool) throws {
         #expect(

@@ -399,6 +399,13 @@ package enum ClusterDescription {
             read: { $0.lacks += $1.words.compactMap(StoreFeature.init) },
             write: { .strings($0.lacks.filter { $0 != .etcdFiles }.map(\.rawValue)) }
         )
+        keys.add(
+            "exits",
+            ExitsDescription.shape,
+            ExitsDescription.summary,
+            check: { $0.exits = ExitsDescription.read($1, &$2) },
+            write: { ExitsDescription.document($0.exits) }
+        )
     }
 
     static let member = FileKeys<MemberSpec, ResolvedMember>(

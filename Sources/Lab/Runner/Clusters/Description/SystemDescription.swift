@@ -135,5 +135,12 @@ package enum SystemDescription {
             read: { $0.quorum = $1.word() },
             write: { $0.quorum.map { .word($0) } }
         )
+        keys.add(
+            "exits",
+            ExitsDescription.shape,
+            ExitsDescription.summary,
+            check: { $0.exits = ExitsDescription.read($1, &$2) },
+            write: { ExitsDescription.document($0.exits) }
+        )
     }
 }

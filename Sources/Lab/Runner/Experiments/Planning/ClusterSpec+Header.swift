@@ -98,7 +98,15 @@ extension ResolvedCluster {
             .skipsSyncs: self.skipsSyncs ? "yes" : nil,
             .memoryLimit: self.enforcedContainer?.memoryLimit.map { "\($0)" },
             .startLimit: self.enforcedContainer?.startLimit.map { "\($0.nanoseconds)" },
-        ]) + self.realClusterFields + (self.kubernetes?.endpointFields ?? [])
+        ]) + self.realClusterFields + (self.kubernetes?.endpointFields ?? []) + self.exitFields
+    }
+
+    /// The defaults are recorded too, so that a later release judges the run alike.
+    private var exitFields: [LabEvent.Field] {
+        let hasDependencies = self.hasEtcdAPI && !self.dependencyNames.isEmpty
+        let store = self.profile?.exits ?? .store(hasDependencies: hasDependencies)
+        return (self.storeMembers.isEmpty ? [] : [store.field(forService: nil)])
+            + self.serviceGroups.map { ($0.exits ?? .system).field(forService: $0.service.name) }
     }
 
     private var realClusterFields: [LabEvent.Field] {

@@ -1,3 +1,4 @@
+package import LabEvents
 import LabPlatform
 package import Platform
 
@@ -64,6 +65,10 @@ package struct MemberEvent: Codable, Hashable, Sendable {
     package var isWatchdogTimeout: Bool?
     /// For `stopping`, whether the request came from outside the lab.
     package var isExternal: Bool?
+    /// For `killed`, the sender unless it is the lab; for `exited`, that of a signal which had no event.
+    package var sender: MemberStateEvent.Sender?
+    /// For `failed`, whether the start limit prevented a restart.
+    package var isAtStartLimit: Bool?
 
     /// An event that happens now.
     package init(_ kind: Kind, member: String, pid: Int32?, detail: String? = nil) {
@@ -74,9 +79,10 @@ package struct MemberEvent: Codable, Hashable, Sendable {
         self.detail = detail
     }
 
-    init(signal: Int32, to member: String, pid: Int32?) {
+    init(signal: Int32, to member: String, pid: Int32?, from sender: MemberStateEvent.Sender? = nil)
+    {
         self.init(.killed, member: member, pid: pid, detail: Signals.name(of: signal))
-        self.signal = signal
+        (self.signal, self.sender) = (signal, sender)
     }
 
     /// An exit; nil stands for an unknown status.
@@ -88,7 +94,7 @@ package struct MemberEvent: Codable, Hashable, Sendable {
             pid: pid,
             detail: exit.map { "\($0)\(cause)" } ?? "an unknown status"
         )
-        if isWatchdogTimeout { self.isWatchdogTimeout = true }
+        if isWatchdogTimeout { (self.isWatchdogTimeout, self.sender) = (true, .systemd) }
         switch exit {
         case .exited(let status): self.exitStatus = status
         case .signaled(let number): self.signal = number

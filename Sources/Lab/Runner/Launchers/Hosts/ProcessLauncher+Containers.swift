@@ -1,5 +1,6 @@
 import Clusters
 import Glibc
+import LabEvents
 import LabPlatform
 import Platform
 
@@ -30,13 +31,13 @@ extension ProcessLauncher {
         var grace = Duration.zero
         if case .probe(let gracePeriod) = eviction {
             grace = max(gracePeriod, Self.gracePeriodMin)
-            self.send(MemberEvent(signal: SIGTERM, to: name, pid: pid))
+            self.send(MemberEvent(signal: SIGTERM, to: name, pid: pid, from: .container))
             child.signal(SIGTERM)
         }
         Task { [grace] in
             await pollUntil(within: grace) { child.exitStatus != nil }
             guard child.exitStatus == nil else { return }
-            self.send(MemberEvent(signal: SIGKILL, to: name, pid: pid))
+            self.send(MemberEvent(signal: SIGKILL, to: name, pid: pid, from: .container))
             managed.tree?.signal(SIGKILL)
         }
         return true

@@ -3,6 +3,7 @@ import ClusterModel
 package import Disks
 package import Faults
 import Glibc
+import LabEvents
 package import LabPlatform
 import Platform
 import Synchronization
@@ -43,6 +44,8 @@ package actor ProcessLauncher {
         var storage: (disk: MemberDisk, directories: [String])?
         /// The process that a pause has signalled, even if it has not stopped yet.
         var pausedChild: ChildProcess?
+        /// The last process that was killed because it did not become ready in time.
+        var overdueChild: ChildProcess?
         /// The number of the lab's own short stops of the process that are in progress.
         var suspensions = 0
         var stateBeforePause = MemberState.running
@@ -353,6 +356,7 @@ extension ProcessLauncher {
             guard let managed = self.members[name], managed.child === child,
                 managed.state == .starting
             else { return }
+            self.members[name]?.overdueChild = child
             managed.tree?.signal(SIGKILL)
         }
     }
@@ -451,6 +455,7 @@ extension ProcessLauncher {
         var exited = MemberEvent(exit: exit, of: name, pid: child.pid)
         // The clean-up may have taken seconds. A service's exit must follow its last lines, which were read meanwhile.
         if !managed.isService { exited.time = max(time, managed.lastEventTime + 1) }
+        if managed.overdueChild === child, exited.signal == SIGKILL { exited.sender = .systemd }
         self.send(exited)
         let state = self.state(of: managed, after: exit)
         if state == .waiting { return self.scheduleRestart(name, managed, downFor: downtime) }
@@ -477,8 +482,14 @@ extension ProcessLauncher {
             guard recent.count < limit.burst else {
                 self.members[name]?.state = .failed
                 let times = "\(recent.count) starts within \(limit.interval)"
-                self.tell(.failed, name, detail: "start limit reached: \(times)")
-                return
+                var event = MemberEvent(
+                    .failed,
+                    member: name,
+                    pid: nil,
+                    detail: "start limit reached: \(times)"
+                )
+                event.isAtStartLimit = true
+                return self.send(event)
             }
         }
         self.members[name]?.state = .waiting

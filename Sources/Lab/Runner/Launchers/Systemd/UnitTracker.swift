@@ -1,10 +1,9 @@
 import Glibc
+import LabEvents
 import Platform
 
 /// Derives a member's state and events from the properties of its systemd service.
 struct UnitTracker: Sendable {
-    private static let startLimit = "start limit reached"
-
     let member: String
     private var properties: [String: BusValue] = [:]
     private(set) var state = MemberState.stopped
@@ -88,8 +87,9 @@ struct UnitTracker: Sendable {
             var event = self.event(kind, detail)
             if kind == .stopping, !self.isStopRequested { event.isExternal = true }
             if kind == .paused, self.isStoppedExternally { event.isExternal = true }
+            self.isAtStartLimit = kind == .failed && !self.isHeld && self.hasHitStartLimit(in: next)
+            if self.isAtStartLimit { event.isAtStartLimit = true }
             events.append(event)
-            self.isAtStartLimit = detail?.hasPrefix(Self.startLimit) == true
         }
         if self.text("SubState") == "auto-restart" { self.awaitsRestart = true }
         if next == .stopped || next == .failed { self.awaitsRestart = false }
@@ -132,12 +132,15 @@ struct UnitTracker: Sendable {
 
     private mutating func exit(_ exit: ProcessExit?) -> MemberEvent {
         defer { self.process = nil }
-        let event = MemberEvent(
+        var event = MemberEvent(
             exit: exit,
             of: self.member,
             pid: self.process?.pid,
             isWatchdogTimeout: self.text("Result") == "watchdog"
         )
+        // systemd may report the exit without the stop that came before it.
+        if event.signal == SIGTERM { event.sender = self.isStopRequested ? .lab : .systemd }
+        if event.signal == SIGKILL, self.isStopRequested { event.sender = .lab }
         self.lastExit = event.detail
         self.isSuspended = false
         self.isStoppedExternally = false
@@ -160,6 +163,10 @@ struct UnitTracker: Sendable {
         return active == "active" ? .running : active == "deactivating" ? .stopping : .starting
     }
 
+    private func hasHitStartLimit(in state: MemberState) -> Bool {
+        self.awaitsRestart && state == .failed || self.text("Result") == "start-limit-hit"
+    }
+
     private func transition(to next: MemberState) -> (MemberEvent.Kind, String?)? {
         switch next {
         case .running: (self.state == .paused ? .running : .ready, nil)
@@ -174,12 +181,10 @@ struct UnitTracker: Sendable {
                 (.failed, "held down")
             } else if self.isStopRequested {
                 nil
-            } else if self.awaitsRestart && next == .failed
-                || self.text("Result") == "start-limit-hit"
-            {
+            } else if self.hasHitStartLimit(in: next) {
                 (
                     .failed,
-                    "\(Self.startLimit) after \(self.restarts) restart\(self.restarts == 1 ? "" : "s")"
+                    "start limit reached after \(self.restarts) restart\(self.restarts == 1 ? "" : "s")"
                 )
             } else {
                 (.failed, self.lastExit ?? self.text("Result"))

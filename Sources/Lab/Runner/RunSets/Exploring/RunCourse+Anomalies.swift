@@ -21,10 +21,11 @@ extension RunCourse {
         self.history.events(of: AnomalyEvent.self) + self.refusalsForSpace
     }
 
-    /// The crashes with a nil pointer or a bad index, which only a change of the member's files excuses.
+    /// The panics of Go's runtime, as for a nil pointer or a bad index, which only a change of the member's files excuses.
     var runtimeErrors: [(time: Int64, crash: MemberCrash)] {
         self.history.events(of: MemberCrash.self).filter { time, crash in
-            crash.isRuntimeError && crash.machineError == nil
+            crash.isPanic && crash.firstLine?.contains("runtime error") ?? false
+                && crash.machineError == nil
                 && !self.faults.haveDamaged(crash.member, at: time)
                 && !self.faults.contains {
                     $0.requestedStart <= time && $0.resolved.contains(crash.member)

@@ -175,7 +175,9 @@ package struct Symptom: Sendable {
     /// Nil if the log has no panic or fatal error.
     private static func signature(ofCrashLog log: [String]) -> String? {
         let lines = log.map { $0.drop(while: \.isWhitespace) }
-        guard let line = lines.first, line.contains(/(?i)panic|fatal|precondition|SIG[A-Z]+:/)
+        guard
+            let line = lines.first(where: { $0.contains(/(?i)panic|fatal|precondition|SIG[A-Z]+:/) }
+            )
         else { return nil }
         let message = Self.pattern(of: line.firstMatch(of: /"msg":"([^"]*)"/)?.1 ?? line)
         // The runtime's messages are the same for every place.

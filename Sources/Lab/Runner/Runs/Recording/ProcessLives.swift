@@ -7,9 +7,26 @@ package struct ProcessLives {
     private struct Life {
         var start: MemberEvent?
         var wasReady = false
-        /// The lab's last signal or stop request, other than SIGKILL.
+        /// The last signal or stop request, other than SIGKILL.
         var request: MemberEvent?
+        var kill: MemberEvent?
         var exit: MemberEvent?
+
+        /// The facts of its exit, on the clock that starts at `origin`.
+        func crash(at exit: MemberEvent, origin: Int64) -> MemberCrash {
+            var crash = MemberCrash(member: exit.member)
+            (crash.exitStatus, crash.signal) = (exit.exitStatus, exit.signal)
+            crash.startedAt = self.start.map { $0.time - origin }
+            crash.wasReady = self.wasReady
+            if exit.isWatchdogTimeout ?? false {
+                crash.sent = .init(signal: 6, time: exit.time - origin)
+            } else if exit.sender != nil, let signal = exit.signal {
+                crash.sent = .init(signal: signal, time: exit.time - origin)
+            } else if let request = self.request {
+                crash.sent = .init(signal: request.signal ?? 15, time: request.time - origin)
+            }
+            return crash
+        }
     }
 
     private var lives: [String: [Life]] = [:]
@@ -24,16 +41,32 @@ package struct ProcessLives {
         switch event.kind {
         case _ where life.exit != nil: break
         case .ready: life.wasReady = true
-        case .killed where event.signal != 9, .stopping: life.request = event
+        case .killed where event.signal == 9: life.kill = event
+        case .killed, .stopping: life.request = event
         case .exited: life.exit = event
         default: break
         }
         self.lives[event.member, default: []].append(life)
     }
 
-    /// Every error status, fatal signal and panic of a member, on the clock that starts at `origin`.
+    /// Who ended a member's last process or told it to stop; nil if it ended by itself.
+    package func senderOfExit(of member: String) -> MemberStateEvent.Sender? {
+        guard let life = self.lives[member]?.last, let exit = life.exit else { return nil }
+        let crash = life.crash(at: exit, origin: 0)
+        let isAsked =
+            crash.sent.map { $0.signal == crash.endingSignal || $0.asksToStop(at: exit.time) }
+            ?? false
+        // A stop ends with SIGKILL if it takes too long.
+        let isStopped = isAsked || life.request?.kind == .stopping
+        if let event = life.kill ?? (isStopped ? life.request : nil) {
+            return event.isExternal ?? false ? .outside : event.sender ?? .lab
+        }
+        return exit.sender ?? (crash.endingSignal == 9 ? .outside : nil)
+    }
+
+    /// Every crash of a member, on the clock that starts at `origin`.
     ///
-    /// The time is nil for a panic whose exit the run did not see.
+    /// They include the panics of processes that were killed meanwhile. The time is nil if the run did not see the exit.
     package func crashes(
         of member: String,
         log: MemberOutput,
@@ -44,29 +77,25 @@ package struct ProcessLives {
         let hasOffsets =
             !log.isRotated && lives.dropFirst().allSatisfy { $0.start?.logOffset != nil }
         var crashes: [(time: Int64?, crash: MemberCrash)] = []
-        var rest = log
+        var rest = hasOffsets ? log.lines(from: 0, to: 0) : log.lines()
+        if hasOffsets, lives.last?.exit == nil {
+            rest = log.lines(from: lives.last?.start?.logOffset ?? 0)
+        }
         for (index, life) in lives.enumerated() {
-            guard let exit = life.exit else { continue }
-            var crash = MemberCrash(member: member)
-            (crash.exitStatus, crash.signal) = (exit.exitStatus, exit.signal)
-            crash.startedAt = life.start.map { $0.time - origin }
-            crash.wasReady = life.wasReady
-            if exit.isWatchdogTimeout == true {
-                crash.sent = .init(signal: 6, time: exit.time - origin)
-            } else if let request = life.request {
-                crash.sent = .init(signal: request.signal ?? 15, time: request.time - origin)
-            }
+            guard let exit = life.exit, exit.exitStatus != 0 else { continue }
+            var crash = life.crash(at: exit, origin: origin)
             if hasOffsets {
                 let end = lives.dropFirst(index + 1).first?.start?.logOffset ?? .max
-                log.part(from: life.start?.logOffset ?? 0, to: end).describe(&crash)
-                rest = log.part(from: end)
-            } else if crash.hasFailed {
-                rest = rest.describe(&crash, hasSeveralProcesses: true)
+                log.lines(from: life.start?.logOffset ?? 0, to: end).describe(&crash)
+            } else if crash.failedStatus != nil {
+                rest.describeNext(&crash, isLast: index == lives.count - 1)
             }
-            if crash.hasFailed || crash.isPanic { crashes.append((exit.time - origin, crash)) }
+            if crash.failedStatus != nil || crash.isPanic {
+                crashes.append((exit.time - origin, crash))
+            }
         }
         var last = MemberCrash(member: member)
-        rest.describe(&last)
+        if hasOffsets { rest.describe(&last) } else { rest.describeNext(&last, isLast: true) }
         return last.isPanic ? crashes + [(nil, last)] : crashes
     }
 }

@@ -205,6 +205,9 @@ actor RunEvents {
         var change = MemberStateEvent(state, of: event.member)
         (change.pid, change.signal, change.detail) = (event.pid, event.signal, event.detail)
         change.isExternal = event.isExternal ?? false
+        change.isAtStartLimit = event.isAtStartLimit ?? false
+        change.exitStatus = event.exitStatus
+        if state == .exited { change.sender = self.lives.senderOfExit(of: event.member) }
         self.recorder.record(change, at: event.time - self.recorder.clock.origin)
     }
 

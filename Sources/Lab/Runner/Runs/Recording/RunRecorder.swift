@@ -110,8 +110,7 @@ package final class RunRecorder: Sendable {
         state.writer.header(
             header,
             hasForeignWrites: hasForeignWrites,
-            versionMin: state.history.model.hasTransactions
-                ? HistoryWriter.formatVersionWithValueSteps : HistoryWriter.formatVersionWithCanary
+            versionMin: HistoryWriter.formatVersionWithEnd
         )
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
@@ -300,9 +299,10 @@ package final class RunRecorder: Sendable {
     /// Why the file lost records, if it did.
     package var failure: WriteError? { self.state.withLock { $0.failure } }
 
-    /// Stops recording: what arrives later is dropped.
+    /// Closes the history: what arrives later is dropped.
     package func finish() {
         self.state.withLock { state in
+            state.writer.end(at: self.clock.now)
             self.flush(&state)
             state.isClosed = true
         }

@@ -2,34 +2,66 @@ package import Faults
 package import Histories
 import LabEvents
 
-/// The rule that a member of a user's service may exit when it is cut off, which etcd and `ternd` never do.
-package struct SelfFencing {
-    package enum Explanation {
-        case cutOff
+/// Tells whether the steps of a run had cut a member off from its service, its etcd or a dependency.
+package struct CutOff {
+    package enum Certainty: Sendable {
+        case certain
         /// Losses or delays may have exceeded the system's timeouts, which the lab does not know.
-        case possiblyCutOff
+        case possible
     }
 
     /// How long after a heal a member may still learn that it was expelled, in nanoseconds.
     private static let grace: Int64 = 10_000_000_000
 
-    /// The final members to which the rule applies.
-    package let members: [String]
     private let rosters: [(time: Int64, event: RosterEvent)]
     private let faults: [FaultRecord]
-    private let runtimeErrors: [(time: Int64, event: MemberCrash)]
+    private let dependencies: [String]
     private let changes: [String: [(time: Int64, event: MemberStateEvent)]]
 
     package init(in history: History, faults: [FaultRecord]) {
-        self.rosters =
-            history.subject.allowsSelfFencing ? history.events(of: RosterEvent.self) : []
-        self.members = Self.members(in: self.rosters.last?.event.entries ?? [])
+        self.rosters = history.events(of: RosterEvent.self)
         self.faults = faults.map(Self.withoutSparedMembers)
-        self.runtimeErrors = history.events(of: MemberCrash.self).filter(\.event.isRuntimeError)
+        self.dependencies = history.dependencies
         self.changes = Dictionary(
             grouping: history.events(of: MemberStateEvent.self),
             by: \.event.member
         )
+    }
+
+    /// Nil unless a process may have been cut off in its last 10 s.
+    package func certainty(of member: String, startedAt: Int64?, at time: Int64) -> Certainty? {
+        let since = max(startedAt ?? .min, time - Self.grace)
+        let recent = self.faults.filter { $0.requestedStart <= time && since < $0.end ?? .max }
+        // A power loss cuts the links of a member before it kills the process.
+        let isLosingPower = recent.contains {
+            $0.fault.has(.cutsPower) && $0.resolved.contains(member)
+                && startedAt ?? .min < $0.effectiveStart ?? .min
+        }
+        let lacksDependency = recent.contains {
+            $0.ends.contains(where: self.dependencies.contains)
+        }
+        if isLosingPower || lacksDependency { return .certain }
+        let roster = (self.rosters.last { $0.time <= time } ?? self.rosters.first)?.event.entries
+        guard let roster, let own = roster.first(where: { $0.member == member }) else { return nil }
+        let peers = roster.filter { !$0.isBuiltInStore && $0.kind == own.kind }
+        let services = [peers, roster.filter(\.isBuiltInStore)].filter { !$0.isEmpty }
+        let states = recent.flatMap { fault in
+            let start = max(since, fault.window(until: .max).lowerBound)
+            let interrupted = roster.map(\.member).filter {
+                self.wasInterrupted($0, from: start, to: time)
+            }
+            return services.flatMap {
+                Self.states(
+                    of: $0.map(\.member),
+                    under: recent,
+                    interrupted: interrupted,
+                    at: start
+                )
+            }
+        }
+        if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .certain }
+        let worstCases = states.map { Self.worstCase(of: $0, under: recent) }
+        return worstCases.contains { Self.isCutOff(member, from: $0) } ? .possible : nil
     }
 
     /// A disk fault has acted on just the members that got an error, even if its probe failed for the others.
@@ -40,59 +72,6 @@ package struct SelfFencing {
         fault.resolved.removeAll(where: spared.contains)
         if fault.outcome == .ineffective { fault.outcome = .effective }
         return fault
-    }
-
-    private static func members(in roster: [RosterEvent.Entry]) -> [String] {
-        roster.filter { !Self.isStore($0) }.map(\.member)
-    }
-
-    /// A user's service may also be called `tern`, but has no version.
-    private static func isStore(_ entry: RosterEvent.Entry) -> Bool {
-        entry.kind == "etcd" || entry.kind == "tern" && !entry.version.isEmpty
-    }
-
-    /// Nil unless a process ended without a fatal signal or a runtime error, while or soon after faults may have cut it off.
-    ///
-    /// The loss of another service excuses no panic, because the member may not depend on that service.
-    package func explanation(
-        forExitOf member: String,
-        signal: Int32?,
-        isPanic: Bool = false,
-        startedAt: Int64?,
-        at time: Int64
-    ) -> Explanation? {
-        let current = self.rosters.last { $0.time <= time } ?? self.rosters.first
-        let roster = current?.event.entries ?? []
-        guard Self.members(in: roster).contains(member) else { return nil }
-        if let signal, MemberCrash.fatalSignals[signal] != nil { return nil }
-        if self.runtimeErrors.contains(where: { $0.time == time && $0.event.member == member }) {
-            return nil
-        }
-        let since = max(startedAt ?? .min, time - Self.grace)
-        let recent = self.faults.filter { fault in
-            let end = fault.end ?? .max
-            return fault.requestedStart <= time && since < end
-        }
-        // A power loss cuts the links of a member before it kills the process.
-        let isLosingPower = recent.contains {
-            $0.fault.has(.cutsPower) && $0.resolved.contains(member)
-                && startedAt ?? .min < $0.effectiveStart ?? .min
-        }
-        if isLosingPower { return .cutOff }
-        let services = Dictionary(grouping: roster, by: \.kind).values.map { $0.map(\.member) }
-            .filter { !isPanic || $0.contains(member) }
-        let states = recent.flatMap { fault in
-            let start = max(since, fault.window(until: .max).lowerBound)
-            let interrupted = roster.map(\.member).filter {
-                self.wasInterrupted($0, from: start, to: time)
-            }
-            return services.flatMap {
-                Self.states(of: $0, under: recent, interrupted: interrupted, at: start)
-            }
-        }
-        if states.contains(where: { Self.isCutOff(member, from: $0) }) { return .cutOff }
-        let worstCases = states.map { Self.worstCase(of: $0, under: recent) }
-        return worstCases.contains { Self.isCutOff(member, from: $0) } ? .possiblyCutOff : nil
     }
 
     /// Whether a member's process was not running and ready at some time of a period.

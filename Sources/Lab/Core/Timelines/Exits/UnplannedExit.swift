@@ -1,3 +1,4 @@
+import ClusterModel
 import Faults
 package import Histories
 import LabEvents
@@ -9,8 +10,8 @@ package struct UnplannedExit: Sendable, Hashable {
     package var time: Int64
     /// The exit status or the signal, in words; nil if it is unknown.
     package var cause: String?
-    /// Nil unless the member may have been cut off, and is of a kind that may exit then.
-    package var selfFencing: SelfFencing.Explanation?
+    /// Nil unless the member may have been cut off, and may exit like this then.
+    package var selfFencing: CutOff.Certainty?
 
     /// The members whose last unplanned exit may have been self-fencing, in order of name.
     package static func fencedMembers(in history: History) -> [String] {
@@ -22,7 +23,8 @@ package struct UnplannedExit: Sendable, Hashable {
     static func all(in history: History, faults: [FaultRecord]) -> [UnplannedExit] {
         // These operations end a member without a signal event, or make it end itself.
         let removals = faults.filter { $0.fault.has(.discardsData) }
-        let fencing = SelfFencing(in: history, faults: faults)
+        let (cutOff, services) = (CutOff(in: history, faults: faults), MemberServices(in: history))
+        let crashes = history.events(of: MemberCrash.self)
         var starts: [String: Int64] = [:]
         var signalled: Set<String> = []
         var exits: [UnplannedExit] = []
@@ -48,12 +50,19 @@ package struct UnplannedExit: Sendable, Hashable {
                 }
                 guard !isRemoved else { continue }
                 var exit = Self(process: event.member, time: time, cause: event.detail)
-                exit.selfFencing = fencing.explanation(
-                    forExitOf: event.member,
-                    signal: event.signal,
-                    startedAt: starts[event.member],
-                    at: time
-                )
+                // A run in progress has no crash events yet.
+                var crash = MemberCrash(member: event.member)
+                (crash.exitStatus, crash.signal) = (event.exitStatus, event.signal)
+                crash =
+                    crashes.first { $0.time == time && $0.event.member == event.member }?.event
+                    ?? crash
+                if Self.mayFence(crash, of: services.service(of: event.member), in: history) {
+                    exit.selfFencing = cutOff.certainty(
+                        of: event.member,
+                        startedAt: starts[event.member],
+                        at: time
+                    )
+                }
                 exits.append(exit)
             default: break
             }
@@ -64,6 +73,17 @@ package struct UnplannedExit: Sendable, Hashable {
         }
         return exits.sorted { $0.time < $1.time }
     }
+
+    /// Whether a member may exit like this when it is cut off; that of a service may always exit cleanly.
+    private static func mayFence(
+        _ exit: MemberCrash,
+        of service: String?,
+        in history: History
+    ) -> Bool {
+        guard let status = exit.failedStatus else { return service != nil }
+        let declaration = history.exitDeclaration(ofService: service)
+        return declaration?.allows(status: status, isPanic: exit.isPanic, when: .cutOff) ?? false
+    }
 }
 
 extension [UnplannedExit] {
@@ -73,7 +93,7 @@ extension [UnplannedExit] {
             let count = exits.count > 1 ? " \(Figures.count(exits.count)) times" : ""
             let causes = Set(exits.compactMap(\.cause)).sorted().joined(separator: ", ")
             let circumstance =
-                exits.allSatisfy { $0.selfFencing == .cutOff }
+                exits.allSatisfy { $0.selfFencing == .certain }
                 ? "after it was cut off" : "without a signal from the lab"
             return "\(name) exited\(count) \(circumstance)"
                 + (causes.isEmpty ? "." : " (\(causes)).")

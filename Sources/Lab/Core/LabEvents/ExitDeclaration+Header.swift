@@ -1,0 +1,44 @@
+package import ClusterModel
+package import Histories
+
+/// In a history's header, a declaration has a word for each rule, or is `none`.
+///
+///     "exits.db":"3:cutOff,deposed 1,2:diskError:panics"
+extension ExitDeclaration {
+    /// The header field of a service, or that of the members of the cluster's own store.
+    package func field(forService service: String?) -> LabEvent.Field {
+        let words = self.rules.map {
+            $0.statuses.map(\.word).joined(separator: ",") + ":"
+                + $0.situations.map(\.rawValue).joined(separator: ",")
+                + ($0.allowsPanics ? ":panics" : "")
+        }
+        return LabEvent.Field(HeaderKey.exits(ofService: service), words.headerValue ?? "none")
+    }
+
+    /// Nil if the field has an unknown word.
+    fileprivate init?(field: String) {
+        self.init([])
+        for word in field.split(separator: " ") where word != "none" {
+            let parts = word.split(separator: ":").map { $0.split(separator: ",").map(String.init) }
+            guard parts.count == 2 || parts.count == 3 && parts[2] == ["panics"] else { return nil }
+            let statuses = parts[0].compactMap(Status.init(word:))
+            let situations = parts[1].compactMap(ExitSituation.init)
+            guard statuses.count == parts[0].count, situations.count == parts[1].count else {
+                return nil
+            }
+            self.rules.append(Rule(statuses, when: situations, panics: parts.count == 3))
+        }
+    }
+}
+
+extension History {
+    /// The recorded declaration of a service, or of the store, or else the shipped one; nil if it cannot be read.
+    package func exitDeclaration(ofService service: String?) -> ExitDeclaration? {
+        let name = HeaderKey.exits(ofService: service)
+        if let field = self.header.first(where: { $0.name == name }) {
+            return ExitDeclaration(field: field.value)
+        }
+        guard service == nil else { return .system }
+        return .store(hasDependencies: self.hasEtcdAPI && !self.dependencies.isEmpty)
+    }
+}

@@ -1,0 +1,38 @@
+import Histories
+import Testing
+
+@Suite struct CrashReportTests {
+    private static let go =
+        "panic: closed\ngoroutine 1 [running]:\nmain.run(0x1, 0x2)\n\t/main.go:7"
+    private static let python = "Traceback:\n  File \"a.py\", line 1\n    ask()\nOSError: refused"
+    private static let java =
+        "Exception in thread \"main\" java.io.IOException\n\tat A.main(A.java:3)"
+    private static let rust =
+        "thread 'main' panicked at a.rs:2:5:\nlost\nnote: run with `RUST_BACKTRACE=1` to display"
+
+    private func report(_ text: String) -> CrashReport? {
+        CrashReport(endOf: text.split(separator: "\n").map(String.init))
+    }
+
+    @Test(arguments: [(go, 1), (python, 4), (java, 1), (rust, 1)])
+    func `a report counts only at the end of a log`(text: String, cause: Int) {
+        #expect(self.report("ready\n" + text)?.cause == cause)
+        #expect(self.report(text + "\nlost the quorum (exiting)") == nil)
+    }
+
+    @Test(arguments: [
+        "client 17: 412 Precondition failed", "Fatal error: no quorum",
+        "  indented\nError: no quorum",
+        "panic: recovered\nserving again", "WARN ignored java.lang.NullPointerException", "",
+    ])
+    func `alarming words are no report`(text: String) { #expect(self.report(text) == nil) }
+
+    @Test func `a signal that Go has caught is known`() {
+        let text = "SIGSEGV: segmentation violation\nPC=0x4 m=0\ngoroutine 0 [idle]:\nrax    0x0"
+        #expect(self.report(text)?.signal == 11)
+    }
+
+    @Test func `a trap of Swift is a report`() {
+        #expect(self.report("Raft/Log.swift:7: Fatal error: gap\nadvice")?.cause == 0)
+    }
+}
