@@ -1,6 +1,6 @@
 /// What a language's runtime prints when it ends a process, as for a panic or an uncaught exception.
 package struct CrashReport: Sendable, Hashable {
-    /// The names of the signals that can end a process by its own doing.
+    /// The names of the usual signals that end a process.
     package static let signalNames: [Int32: String] = [
         1: "SIGHUP", 2: "SIGINT", 3: "SIGQUIT", 4: "SIGILL", 5: "SIGTRAP", 6: "SIGABRT",
         7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV", 13: "SIGPIPE", 14: "SIGALRM", 15: "SIGTERM",

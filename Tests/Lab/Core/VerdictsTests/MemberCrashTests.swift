@@ -70,7 +70,7 @@ import Verdicts
             ("remove n1", .segfault, 0...11, true), ("replace n1", .refusal, 12...13, false),
             ("replace n1", .error, 12...13, true), ("replace n1", .refusal, 12...21, true),
             ("upgrade n1 --store tern", .refusal, 12...13, true),
-            ("replace n1", .panic, 12...13, true),
+            ("replace n1", .panic, 12...13, true), ("remove n1", .refusal, 12...13, false),
             ("upgrade n1 --store tern", .panic, 0...13, true),
             ("upgrade n1 --store tern", .segfault, 12...13, true),
         ] as [(String, Exit, ClosedRange<Int64>, Bool)]

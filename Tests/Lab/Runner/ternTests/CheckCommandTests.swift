@@ -152,7 +152,7 @@ import Testing
         let text = Self.answered.map { $0 + "\n" }.joined() + #"{"type":"invo"#
         try Data(text.utf8).write(to: file)
         let cut = try await BuiltTool.tern(["check", directory.path])
-        #expect(cut.status == 0)
+        #expect(cut.status == 2)
         #expect(cut.output.hasPrefix("valid up to the truncated last line: "))
     }
 

@@ -60,14 +60,15 @@ private struct ObservedExit {
         }
     }
 
-    /// A new process may give up until the cluster accepts it, which a member with etcd's API shows by being ready.
+    /// A process that starts during a change of its membership may give up until the cluster accepts it.
     ///
-    /// A panic is not a refusal.
+    /// A member with etcd's API shows that by being ready. A panic is no refusal.
     var isJoining: Bool {
         let isAccepted = self.crash.wasReady && self.course.history.hasEtcdAPI
         return !isAccepted && !self.crash.isPanic
             && self.operationsInProgress.contains {
-                $0.fault.has(.rejoins) && self.start >= $0.requestedStart
+                ($0.fault.has(.rejoins) || $0.fault.has(.removesMember))
+                    && self.start >= $0.requestedStart
                     && (!$0.fault.kind.damagesDisk || self.start >= self.firstStart(by: $0))
             }
     }
