@@ -5,7 +5,7 @@ import Histories
 import LabEvents
 import Timelines
 
-/// Holds each crash of a run to its member's declaration of exits; see `docs/lab/exits.md`.
+/// Holds each crash of a run to its member's declaration of exits; see `docs/lab/rules.md#exits`.
 struct CrashReview {
     /// A line of a JSON log can hold a whole stack trace.
     private static let quoteMax = 200
