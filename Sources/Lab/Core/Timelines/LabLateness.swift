@@ -10,13 +10,6 @@ package struct LabLateness: Sendable {
         var longest: LabDelay
     }
 
-    /// What of some times was the lab's own doing.
-    package struct Share {
-        /// In nanoseconds.
-        package var length: Int64
-        package var longest: LabDelay
-    }
-
     /// Apart from each other, ascending.
     private var stretches: [Stretch] = []
 
@@ -69,22 +62,10 @@ package struct LabLateness: Sendable {
         return time.count > 2 * second && lateSeconds.merged.length * second > time.count / 2
     }
 
-    /// For how much of some times, apart from each other, the lab was late; nil when it was not.
-    package func share(of times: [Range<Int64>]) -> Share? {
-        var share: Share?
-        for time in times {
-            let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
-            for stretch in self.stretches[first...] {
-                guard stretch.time.lowerBound < time.upperBound else { break }
-                let part = stretch.time.clamped(to: time)
-                let before = share ?? Share(length: 0, longest: stretch.longest)
-                share = Share(
-                    length: before.length + part.upperBound - part.lowerBound,
-                    longest: stretch.longest.length > before.longest.length
-                        ? stretch.longest : before.longest
-                )
-            }
-        }
-        return share
+    /// The part of a period in which the lab was late, in nanoseconds.
+    package func length(during time: Range<Int64>) -> Int64 {
+        let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
+        return self.stretches[first...].prefix { $0.time.lowerBound < time.upperBound }
+            .map { $0.time.clamped(to: time) }.length
     }
 }

@@ -7,6 +7,8 @@ import LabEvents
 /// Such a time begins with the lab's signal, and lasts until the member is started again, or until its unit
 /// gives up. An exit of the member's own, a kill by a container's limits or a signal from outside begins none.
 struct PlannedDowntime {
+    private static let promptExit: Int64 = 2_000_000_000
+
     /// Ascending, by member.
     private(set) var times: [String: [Range<Int64>]] = [:]
 
@@ -55,8 +57,15 @@ struct PlannedDowntime {
         var times: [Range<Int64>] = []
         var processStart = Int64.min
         var signal: Int64?
+        var otherSignal: Int64?
         for (time, event) in events {
             switch event.state {
+            case .killed where !event.asksToStop && event.signal ?? 9 != 9: otherSignal = time
+            case .exited:
+                // A process can survive such a signal, so only a prompt exit is the step's.
+                if let sent = otherSignal, time - sent <= Self.promptExit {
+                    signal = signal ?? sent
+                }
             case .killed, .stopping, .paused:
                 let isEvicted = evictions.count(in: processStart..<max(processStart, time + 1)) > 0
                 let isStep = !event.isExternal && (event.state == .paused || !isEvicted)

@@ -184,7 +184,7 @@ package struct RunCourse: Sendable {
             table.row(of: $0, recovery: recoveries[$0], catchUp: catchUpTimes[$0])
         }
         self.recoveries = self.outages.filter {
-            $0.needsRecovery && !faults[$0.fault].touches(program.instances)
+            $0.recoveryBounds != nil && !faults[$0.fault].touches(program.instances)
         }.compactMap { recoveries[$0.fault] }
     }
 
@@ -203,8 +203,18 @@ package struct RunCourse: Sendable {
     /// The counted part of a period in which the lab was late or put off a member's start, in nanoseconds.
     package func harnessDelay(in time: Range<Int64>) -> Int64 {
         let pieces = self.majority.pieces(of: time)
-        let late = self.lateness.share(of: pieces.flatMap(self.startDelays.gaps))?.length ?? 0
+        let late = pieces.flatMap(self.startDelays.gaps).map(self.lateness.length).reduce(0, +)
         return late + pieces.flatMap(self.startDelays.parts).length
+    }
+
+    /// The number of terms with an acknowledged write of the load, apart from the first of each epoch.
+    package var changesOfTerm: Int {
+        guard self.history.subject.hasTerms else { return 0 }
+        let writes = self.requests.operations.filter {
+            $0.term > 0 && self.history.acknowledges($0, as: .write)
+        }
+        let epochs = Dictionary(grouping: writes) { self.timeline.epoch(at: $0.ret) }
+        return epochs.values.map { Set($0.map(\.term)).count - 1 }.reduce(0, +)
     }
 
     /// The number of the workload's acknowledged writes.

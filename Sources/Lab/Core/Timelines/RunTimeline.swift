@@ -242,7 +242,7 @@ package struct RunTimeline: Sendable {
 
 extension MemberStateEvent {
     /// Whether it is a stop, SIGINT or SIGTERM, after which a member shuts down at its own pace.
-    fileprivate var asksToStop: Bool {
+    var asksToStop: Bool {
         self.state == .stopping || self.state == .killed && [2, 15].contains(self.signal)
     }
 }

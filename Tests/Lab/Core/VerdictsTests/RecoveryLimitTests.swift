@@ -47,6 +47,69 @@ import Verdicts
         #expect(try self.results(run, "1s") == [.inconclusive])
     }
 
+    @Test func `a recovery includes an outage whose first request comes after the heal`() throws {
+        var run = TimedRun { time, _ in (4_010..<9_000).contains(time) ? .error("busy") : .write() }
+        try run.fault("slow n1 n2 1ms", ["c1>c2"], 2_000..<4_005)
+        #expect(try self.results(run, "500ms", "6s") == [.violated, .holds])
+    }
+
+    @Test func `an outage that the lab may have caused before the heal is no slow recovery`() throws
+    {
+        var run = TimedRun { time, _ in (2_100..<9_000).contains(time) ? .timeout : .write() }
+        try run.fault("pause n3", ["n3"], 1_000..<4_500)
+        #expect(try self.results(run, "2s") == [.violated])
+        run.event("delay", [("place", "link n1>n2"), ("length", "900000000")], at: 3_000)
+        #expect(try self.results(run, "2s") == [.inconclusive])
+    }
+
+    @Test func `a step that began just before the heal is not part of the recovery`() throws {
+        var run = try self.run(back: 9_000)
+        try run.fault("slow-disk n3 2s", ["n3"], 3_990..<8_900)
+        #expect(try self.results(run, "1s") == [.inconclusive])
+    }
+
+    @Test func `the final heal begins no recovery that a limit applies to`() throws {
+        var run = try self.run(back: 9_000)
+        run.event("phase", [("name", "recovery")], at: 3_990)
+        #expect(
+            try !run.result("recoveryWithin=1s").isApplicable
+                && run.course.outages[0].recovery != nil
+        )
+    }
+
+    @Test func `a unit that gives up after the heal leaves the recovery open`() throws {
+        var run = try self.run(back: 15_000)
+        run.event(
+            "member",
+            [("member", "n3"), ("state", "failed"), ("startLimit", "yes")],
+            at: 4_600
+        )
+        let result = try run.result("recoveryWithin=1m")
+        #expect(result.status == .inconclusive && result.sentence.contains("a unit gave up"))
+    }
+
+    @Test func `terms that no poll saw may be elections`() throws {
+        var run = TimedRun { time, _ in .write(term: 2 + max(0, min(3, (time - 8_900) / 100))) }
+        run.leads("n2", 5, at: 9_300)
+        #expect(try run.result("elections=1").status == .inconclusive)
+        #expect(try run.result("elections=3").status == .holds)
+    }
+
+    @Test(arguments: [10_990, 11_040] as [Int64])
+    func `an election that begins with a long delay of the lab may be its doing`(poll: Int64) throws
+    {
+        var run = TimedRun { time, _ in
+            (8_000..<11_000).contains(time) ? .timeout : .write(term: time < 8_000 ? 2 : 3)
+        }
+        run.event("delay", [("place", "link n1>n2"), ("length", "900000000")], at: 8_900)
+        run.leads("", 2, at: 9_000)
+        run.leads("n2", 3, at: poll)
+        let result = try run.result("elections=0")
+        #expect(
+            result.status == .inconclusive && result.sentence.hasSuffix("the lab itself was late.")
+        )
+    }
+
     @Test func `a run without a step has no recovery to check`() throws {
         #expect(try !TimedRun { _, _ in .write() }.result("recoveryWithin=1s").isApplicable)
     }
@@ -64,7 +127,7 @@ import Verdicts
         for member in ["n1", "n2", "n3"] {
             run.event(
                 "member",
-                [("member", member), ("state", "failed"), ("detail", "start limit reached")],
+                [("member", member), ("state", "failed"), ("startLimit", "yes")],
                 at: 6_010
             )
         }

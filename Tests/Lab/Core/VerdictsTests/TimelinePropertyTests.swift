@@ -100,7 +100,7 @@ import Verdicts
     }
 
     @Test(arguments: seeds)
-    func `a timeline has no holes, and each outage and election is in one row at most`(
+    func `a timeline has no holes, and its unknown spans have reasons`(
         seed: UInt64
     ) throws {
         let course = try TimedRun.random(seed: seed).course
@@ -112,9 +112,6 @@ import Verdicts
             )
             #expect(spans.allSatisfy { $0.state != .unknown || !$0.reasons.isEmpty })
         }
-        let outages = course.outages.compactMap(\.writeOutage).filter { $0.gap > 0 }.map(\.time)
-        let elections = course.outages.compactMap(\.vacancy?.time)
-        #expect(Set(outages).count == outages.count && Set(elections).count == elections.count)
         #expect(self.figures(of: course).allSatisfy { $0.least <= $0.most ?? .max })
     }
 

@@ -62,6 +62,38 @@ import Verdicts
         #expect(try run.result("writeOutage=1s").status == .holds)
     }
 
+    @Test func `outages that may not count do not make up for a long one`() throws {
+        let delays = stride(from: Int64(6_000), to: 15_000, by: 2_000).map { $0..<$0 + 300 }
+        var run = TimedRun { time, _ in
+            (delays + [1_000..<4_000]).contains { $0.contains(time) } ? .timeout : .write()
+        }
+        #expect(try run.result("writeOutage.p50=1s").status == .holds)
+        for delay in delays {
+            run.event(
+                "delay",
+                [("place", "the canary"), ("length", "300000000")],
+                at: delay.upperBound
+            )
+        }
+        #expect(try run.result("writeOutage.p50=1s").status == .inconclusive)
+    }
+
+    @Test func `a line that holds shows the time without requests before an outage`() throws {
+        let run = TimedRun { time, _ in
+            if (2_000..<6_000).contains(time) { return .unsent }
+            return (6_000..<6_500).contains(time) ? .timeout : .write()
+        }
+        #expect(try run.result("writeOutage=5s").observed.description == "501 ms to 4.52 s")
+    }
+
+    @Test func `a signal that a member survives excludes no time after its own exit`() throws {
+        var run = TimedRun { time, _ in (8_000..<15_000).contains(time) ? .timeout : .write() }
+        run.event("member", [("member", "n2"), ("state", "killed"), ("signal", "1")], at: 1_000)
+        run.event("member", [("member", "n2"), ("state", "exited")], at: 8_000)
+        try run.fault("kill n3", ["n3"], 7_000..<15_000)
+        #expect(try run.result("writeOutage=2s").status == .violated)
+    }
+
     @Test func `a long delay of the lab widens only the outage that it touches`() throws {
         var run = TimedRun { time, _ in
             (2_000..<6_000).contains(time) || (10_000..<13_000).contains(time) ? .timeout : .write()

@@ -85,7 +85,7 @@ final class ReviewEvidence {
             }
         }
         let hasLateStep = rows.contains { row in
-            let delay = course.lateness.share(of: [row.window])?.length ?? 0
+            let delay = course.lateness.length(during: row.window)
             return course.lateness.isOverloaded(during: row.window) && delay > row.window.count / 10
         }
         self.wasBusy = hasLateStep || judgement.undecided.contains { $0.reason == .harnessDelay }

@@ -64,7 +64,7 @@ struct OutageTable {
             fault.outcome != .ineffective || hasOutage || self.hasDisrupted(row, by: fault)
         if let recovery, row.needsRecovery {
             row.recovery = recovery.isMeasured ? Int64(recovery.time.count) : nil
-            row.recoveryBounds = recovery.bounds
+            row.recoveryBounds = recovery.isInLoad ? recovery.bounds : nil
         }
         self.addHitLeader(to: &row, elections: elections)
         if fault.isRestore { self.addDowntimes(to: &row) } else { self.addOutages(to: &row) }

@@ -1,13 +1,18 @@
-/// The time from the end of a step until writes are acknowledged and each member that it hit has answered.
+/// The time from the end of a step until writes are acknowledged and each voter that it hit has answered.
 package struct Recovery: Interruption, Sendable, Hashable {
     /// If its end was not seen, it lasts until the last sign that the cluster had not recovered.
     package var time: Range<Int64>
+    /// Its spans, up to the first acknowledged write.
     package var timeline: Timeline
-    package var isClosed: Bool
+    /// Why its end was not seen; nil if it was.
+    package var whyOpen: UnknownReason?
     package var fault: Int?
     /// Whether its length is the step's alone, and no other step or start of a client is part of it.
-    var isMeasured: Bool
+    var isMeasured = false
+    /// False if it began with the final heal, after which the workload no longer runs.
+    var isInLoad = true
 
+    package var isClosed: Bool { self.whyOpen == nil }
     package var isOver: Bool { self.isClosed }
     /// Its least length, unless that is its length.
     package var lowerEnd: Int64? { self.isMeasured ? nil : self.bounds.least }

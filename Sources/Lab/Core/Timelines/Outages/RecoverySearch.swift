@@ -74,86 +74,113 @@ struct RecoverySearch {
         }
     }
 
-    /// The recoveries in the order of the steps; nil for one that did not end during the load.
+    /// The recoveries in the order of the steps; nil for one after whose end nothing was sent.
     func all() -> [Recovery?] {
         self.steps.faults.indices.map { position in
-            self.abandonment(of: position) ?? self.recovery(of: position)
+            let recovery = self.recovery(of: position)
+            return self.abandonment(of: position, during: recovery) ?? recovery
         }
     }
 
-    /// If a unit gives up after a step, the cluster never recovers, although the lab starts the member later.
-    private func abandonment(of position: Int) -> Recovery? {
-        let (fault, window) = (self.steps.faults[position], self.steps.window(of: position))
+    /// If a unit gives up, the cluster never recovers, although the lab starts the member later.
+    private func abandonment(of position: Int, during recovery: Recovery?) -> Recovery? {
+        let fault = self.steps.faults[position]
+        let recovered = min(recovery?.time.upperBound ?? .min, self.steps.reach(of: position))
+        let end = max(self.steps.window(of: position).upperBound, recovered)
         let first = self.startLimits.countInFront { $0.time < fault.requestedStart }
-        let failure = self.startLimits[first...].prefix { $0.time <= window.upperBound }
-            .first { fault.hit.contains($0.member) }
+        let failure = self.startLimits[first...].prefix { $0.time <= end }.first {
+            fault.hit.contains($0.member)
+        }
         guard let failure, failure.time < self.writes.load.upperBound else { return nil }
-        let start = failure.time
-        let labStart = self.timeline.starts(of: failure.member, in: start..<Int64.max).first
-        let time = start..<min(labStart ?? .max, self.writes.load.upperBound)
-        return self.recovery(of: position, during: time, isClosed: false, unknown: [])
+        let labStart = self.timeline.starts(of: failure.member, in: failure.time..<Int64.max).first
+        let time =
+            min(
+                failure.time,
+                fault.end ?? .max
+            )..<min(labStart ?? .max, self.writes.load.upperBound)
+        return Recovery(
+            time: time,
+            timeline: self.circumstances.timeline(of: time),
+            whyOpen: .startLimit,
+            fault: position
+        )
     }
 
     private func recovery(of position: Int) -> Recovery? {
         let fault = self.steps.faults[position]
         guard let healed = fault.end, healed < self.writes.load.upperBound else { return nil }
-        let reach = self.steps.reach(of: position)
+        let untilNextStep = healed..<max(healed, self.steps.reach(of: position))
         // A learner or a removed member gets no requests.
         let servers = self.isLoadOnAPI ? self.setup.apiRoutes : self.timeline.voters(at: healed)
         let members = fault.hit.filter { servers.contains($0) && self.requests[$0] != nil }
         let returns =
-            [self.returnOfWrites(after: healed)]
-            + members.map { self.return(of: $0, during: healed..<max(healed, reach)) }
-            + self.returnsOfDependents(after: position, during: healed..<max(healed, reach))
+            [self.returnOfWrites(during: untilNextStep)]
+            + members.map { self.return(of: $0, during: untilNextStep) }
+            + self.returnsOfDependents(after: position, during: untilNextStep)
         let earliest = returns.map(\.earliest).reduce(healed, max)
         let time = healed..<returns.compactMap(\.seen).reduce(earliest, max)
-        let setbacks = self.states.periods(within: time) { state in
+        let firstWrite = self.writes.moments[self.writes.moments.countInFront { $0 < healed }...]
+            .first
+        let whole = healed..<max(time.upperBound, firstWrite ?? healed)
+        let own = whole.clamped(to: untilNextStep)
+        let setbacks = self.states.periods(within: time.clamped(to: own)) { state in
             members.contains(where: state.planned.keepsOutOfService)
         }
-        let unseen = earliest..<time.upperBound
-        let others = setbacks + [time.clamped(to: reach..<Int64.max)]
-        var recovery = self.recovery(
-            of: position,
-            during: time,
-            isClosed: returns.allSatisfy { $0.seen != nil },
-            unknown: others.unknown(because: .otherStep) + [
+        let unseen = earliest..<whole.upperBound
+        let unknown =
+            (setbacks + self.steps.laterSteps(than: position, before: healed)).unknown(
+                because: .otherStep
+            )
+            + [
                 UnknownTime(
                     unseen,
                     unseen.count > self.setup.clientTimeout ? .unseenReturn : .resolution
                 )
             ]
+            + self.excusedOutages(during: own)
+        var recovery = Recovery(
+            time: time,
+            timeline: self.circumstances.timeline(of: own, unknown: unknown),
+            fault: position
         )
+        recovery.timeline.append(UnknownTime(own.upperBound..<whole.upperBound, .otherStep))
+        if returns.contains(where: { $0.seen == nil }) {
+            let outlastsLoad =
+                time.upperBound > self.writes.load.upperBound - self.setup.clientTimeout
+            recovery.whyOpen = outlastsLoad ? .endNotSeen : .unseenReturn
+        }
         recovery.isMeasured =
-            recovery.isClosed && time.upperBound <= max(healed, reach)
+            recovery.isClosed && time.upperBound <= untilNextStep.upperBound
             && setbacks.length <= Leaderships.resolution
             && !self.delayedResponses.contains(time.upperBound)
+        recovery.isInLoad = healed < self.timeline.start(of: .recovery) ?? .max
         return recovery
     }
 
-    private func recovery(
-        of position: Int,
-        during time: Range<Int64>,
-        isClosed: Bool,
-        unknown: [UnknownTime]
-    ) -> Recovery {
-        Recovery(
-            time: time,
-            timeline: self.circumstances.timeline(of: time, unknown: unknown),
-            isClosed: isClosed,
-            fault: position,
-            isMeasured: false
-        )
+    /// The parts of write outages that the lab may have caused, perhaps long before the heal.
+    private func excusedOutages(during time: Range<Int64>) -> [UnknownTime] {
+        self.writes.timeline.part(during: time).spans.flatMap { span in
+            span.reasons.filter { !$0.mayHaveServed && $0 != .resolution }.map {
+                UnknownTime(span.time, $0)
+            }
+        }
     }
 
-    private func returnOfWrites(after healed: Int64) -> Return {
-        guard let outage = self.writes.outages.overlapping(healed..<healed + 1).first else {
-            return Return(earliest: healed, seen: healed)
-        }
-        let doubt = outage.suffix(from: healed).timeline.spans.first { span in
+    /// The end of the outage that follows the last acknowledgement before the heal.
+    private func returnOfWrites(during time: Range<Int64>) -> Return {
+        let healed = time.lowerBound
+        let outages = self.writes.outages
+        guard let outage = outages[outages.countInFront { $0.time.upperBound <= healed }...].first,
+            let start = outage.timeline.spans.first?.time.lowerBound, start <= healed
+        else { return Return(earliest: healed, seen: healed) }
+        let tried = max(healed, outage.time.lowerBound)
+        let doubt = outage.timeline.part(during: tried..<max(tried, time.upperBound)).spans.first {
+            span in
             span.reasons.contains { $0.mayHaveServed || $0 == .resolution }
         }
+        let isUntried = tried - healed > self.setup.clientTimeout
         return Return(
-            earliest: doubt?.time.lowerBound ?? outage.time.upperBound,
+            earliest: isUntried ? healed : doubt?.time.lowerBound ?? outage.time.upperBound,
             seen: outage.isClosed ? outage.time.upperBound : nil
         )
     }

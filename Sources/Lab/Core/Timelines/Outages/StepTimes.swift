@@ -46,6 +46,14 @@ struct StepTimes: Sendable {
         return fault.isOperation ? self.effects[position] : fault.window(until: self.end)
     }
 
+    /// The effects of the steps that began after this one and before a time, and outlast that time.
+    func laterSteps(than position: Int, before time: Int64) -> [Range<Int64>] {
+        let later = self.faults.indices[(position + 1)...].prefix {
+            self.faults[$0].requestedStart < time
+        }
+        return later.map { self.effects[$0] }.filter { $0.upperBound > time }
+    }
+
     /// The start of the first step after the end of this one, or else the end of the run.
     func reach(of position: Int) -> Int64 {
         let window = self.window(of: position)

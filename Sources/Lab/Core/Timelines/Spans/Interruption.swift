@@ -13,6 +13,8 @@ package protocol Interruption: Period {
     var isClosed: Bool { get }
     /// Whether it is known not to have lasted longer, had the load and the faults gone on.
     var isOver: Bool { get }
+    /// Why it has no upper bound; nil if it is over.
+    var whyOpen: UnknownReason? { get }
     /// Its least length if a report shows it as a range; otherwise nil.
     var lowerEnd: Int64? { get }
     /// The position in `RunCourse.faults` of the step in whose row it counts; nil if there is none.
@@ -20,9 +22,12 @@ package protocol Interruption: Period {
 }
 
 extension Interruption {
+    package var whyOpen: UnknownReason? { self.isOver ? nil : .endNotSeen }
+
     /// The figure that limits apply to, in nanoseconds.
     package var bounds: Bounds {
-        self.isOver ? self.timeline.bounds : self.timeline.bounds.opened(because: .endNotSeen)
+        let bounds = self.timeline.bounds
+        return self.whyOpen.map(bounds.opened) ?? bounds
     }
 
     /// The parts of `time` that are not excluded, ascending.

@@ -89,6 +89,12 @@ package struct Timeline: Sendable, Hashable {
         return part
     }
 
+    /// Adds unknown time after its end.
+    mutating func append(_ unknown: UnknownTime) {
+        guard !unknown.time.isEmpty else { return }
+        self.spans.append(Span(time: unknown.time, state: .unknown, reasons: [unknown.reason]))
+    }
+
     /// The same timeline as clients saw it, for whom all time counts.
     package var withoutExclusions: Timeline {
         var timeline = self

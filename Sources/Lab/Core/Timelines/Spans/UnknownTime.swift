@@ -25,6 +25,7 @@ extension UnknownReason {
     package static let lostHost = Self("the lab lost a host")
     package static let earlyEnd = Self("a fault ended at an unknown time")
     package static let quorum = Self("the cluster may have had no quorum")
+    package static let startLimit = Self("a unit gave up on its member")
     package static let otherStep = Self("another step was active")
 
     package static let clientStart = Self("the lab was starting clients")

@@ -96,15 +96,6 @@ extension ExpectationResult {
         }
     }
 
-    /// Turns a violation into an undecided result if there is a reason to doubt it.
-    func doubted(_ reason: String?) -> Self {
-        guard let reason, self.status == .violated else { return self }
-        var result = self
-        result.status = .inconclusive
-        result.sentence += " \(reason)"
-        return result
-    }
-
     func statingFigure() -> Self {
         var result = self
         result.statesFigure = true

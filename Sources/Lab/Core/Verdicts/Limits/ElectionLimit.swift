@@ -23,13 +23,17 @@ struct ElectionLimit: Checker {
         }
         let elections = course.elections
         let won = elections.filter(\.isClosed)
-        // An election is an instant at least.
-        let times = won.map { $0.time.lowerBound..<$0.time.upperBound + 1 }
-        let excused = times.filter { course.excusedTimes.gaps(in: $0).isEmpty }
+        let starts = won.map { $0.time.lowerBound..<$0.time.lowerBound + 1 }
+        let excused = starts.filter { course.excusedTimes.contains(time: $0.lowerBound) }
         let claims = elections.map(\.interimClaims).reduce(0, +)
+        let terms = course.changesOfTerm
         let reasons =
-            course.circumstances.reasons(during: excused)
+            course.circumstances.reasons(
+                during: course.excusedTimes.filter { !excused.parts(of: $0).isEmpty }
+            )
             + (claims > 0 ? [UnknownReason.possibleLeader.clause] : [])
+            + (terms > elections.count
+                ? ["the responses have terms whose leaders no poll saw"] : [])
             + (won.count < elections.count ? [UnknownReason.endNotSeen.clause] : [])
         let listed = won.prefix(Self.listedMax).map {
             "\($0.newLeader ?? "") at \(course.clock.moment($0.time.upperBound))"
@@ -39,7 +43,7 @@ struct ElectionLimit: Checker {
             noun: "The number of elections",
             bounds: Bounds(
                 least: Int64(won.count - excused.count),
-                most: Int64(elections.count + claims),
+                most: Int64(max(terms, elections.count + claims)),
                 reasons: reasons
             ),
             observed: .count(won.count),

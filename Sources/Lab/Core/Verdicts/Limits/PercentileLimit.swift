@@ -71,7 +71,11 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             let longest = bounds.most ?? .max
             let isOptional = !sample.isWhole && (hasWhole || sample.wasCutShort)
             least.append((bounds.least, isOptional))
-            most.append((longest, isOptional || sample.isInDoubt))
+            // A sample that may not count at all must not make up for a long one.
+            let isCertainEvent =
+                self.subject == .newLeaderWithin && sample.isWhole && sample.harnessDelay == 0
+            let mayBeNone = sample.figure.least == 0 && !isCertainEvent
+            most.append((longest, isOptional || mayBeNone))
             widest.append(bounds)
             // Each claim in between may have divided it: into very short parts, or into equal ones.
             for parts in stride(from: Int64(2), through: Int64(sample.hiddenElections) + 1, by: 1) {

@@ -38,7 +38,18 @@ package struct TimeLimit: Checker {
             excess: { _ in "A write outage exceeded its time limit." },
             detail: { self.detail(of: $0, noun: "outage", course) + course.otherSteps(during: $0) }
         )
-        if gaps.isEmpty { figure.observed = .below(course.writes.resolution ?? 0) }
+        let resolution = course.writes.resolution ?? 0
+        if gaps.isEmpty {
+            figure.observed = .below(resolution)
+        } else if let most = figure.bounds.most.map({ max($0, resolution) }),
+            most - (gaps.map(\.length).max() ?? 0) > 2 * History.canaryInterval
+        {
+            // The time in which nothing was sent may hide a longer one.
+            figure.observed = .timeRange(
+                from: gaps.map { $0.lowerEnd ?? $0.length }.max() ?? 0,
+                to: most
+            )
+        }
         if let widest = gaps.max(by: { $0.gap < $1.gap }), widest.withoutQuorum > 0 {
             figure.note =
                 "Clients saw a gap of \(SpanText.rounded(widest.gap)), including"

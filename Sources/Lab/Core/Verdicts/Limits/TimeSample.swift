@@ -66,7 +66,7 @@ package struct TimeSample: Sendable, Codable {
     var wasCutShort: Bool { self.isCutShort ?? false }
     /// Whether it is an outage, or an election that was timed to its end.
     var isWhole: Bool { !self.lacksElection && !self.wasCutShort }
-    /// Whether the old leader may have led all the time.
+    /// Whether it lacks an election, and no part of it is certain to count.
     package var isInDoubt: Bool { self.lacksElection && self.length > 0 && self.figure.least == 0 }
     /// The number of further elections that it may contain.
     var hiddenElections: Int { min(max(0, self.interimClaims ?? 0), Self.interimClaimsMax) }
