@@ -11,8 +11,7 @@ system:
     - name: pg
       command: [./member.sh]
       ready: {command: [pg_isready, -q, -h, "{address}"], timeout: 2m}
-      role: [psql, -XAtw, -h, "{address}", -U, postgres,
-             -c, "select case when pg_is_in_recovery() then 'replica' else 'primary' end"]
+      role: [./role.sh]
       maintenance:
         moveLeader: [python3, switchover.py]
         # A Patroni joins by starting, and leaves by stopping.

@@ -11,7 +11,7 @@ system:
     - name: zk
       command: [./server.sh, bookworm]
       ready: {command: [./ask.sh, srvr, "Mode: "]}
-      role: [./ask.sh, srvr, "Mode: "]
+      role: [./role.sh]
       maintenance:
         add: [python3, -B, reconfig.py, add]
         remove: [python3, -B, reconfig.py, remove]
