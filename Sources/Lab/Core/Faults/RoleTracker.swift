@@ -27,7 +27,7 @@ package struct RoleTracker: Sendable {
     package private(set) var mayBeStale = false
     /// The leader is last.
     private var claimants: [String] = []
-    /// The members that have had no other role since a restart, with their failed role commands.
+    /// The members that have had no other role since a restart or an outdated claim, with their failed role commands.
     private var restarted: [String: Int] = [:]
     private var silent: Set<String> = []
     /// The start of each member's last poll that had an answer.
@@ -74,6 +74,10 @@ package struct RoleTracker: Sendable {
             return
         case .unknown:
             if self.leader != nil { self.hasFailedBesideLeader = true }
+            // A deposed leader that claims the role again has not been promoted.
+            if self.claimants.contains(member), !self.failsOnFollowers {
+                self.restarted[member] = 0
+            }
             self.claimants.removeAll { $0 == member }
             self.restarted[member]? += 1
         case .down:

@@ -268,4 +268,44 @@ import Verdicts
         tracker.take(.role("leader"), from: "db2", askedAt: 3)
         #expect(tracker.changedAfter == 1)
     }
+
+    @Test(arguments: [false, true])
+    mutating func `a claim that long outlasts a join is not exempt`(hasFollowed: Bool) throws {
+        self.claim("db1", term: 7, 0...59_000)
+        try self.step("add db4", on: "db4", 2_000..<6_000)
+        self.history.events.append(
+            MemberStateEvent(.started, of: "db4").event(at: 3_000 * Self.millisecond)
+        )
+        self.poll("db4", (hasFollowed ? 4_800 : 5_000)...59_000) {
+            (5_000...40_000).contains($0) ? .leads(term: 7) : .follows
+        }
+        #expect(
+            self.judgement().outcome.violations.map(\.kind) == (hasFollowed ? [.twoLeaders] : [])
+        )
+        #expect(self.overlapStatus(limit: 1_000) == .violated)
+    }
+
+    @Test func `a deposed leader's failed role command does not promote it again`() {
+        var tracker = RoleTracker()
+        tracker.take(.role("follower"), from: "db1")
+        tracker.take(.role("leader"), from: "db2")
+        tracker.take(.role("leader"), from: "db1")
+        tracker.take(.unknown, from: "db2")
+        tracker.take(.role("leader"), from: "db2")
+        #expect(tracker.leader == "db1" && tracker.term == 2)
+    }
+
+    @Test mutating func `a leader that may have kept its role proves no election`() {
+        for (member, term, time) in [("db1", 1, 0), ("db2", 2, 10_000), ("db1", 3, 10_300)]
+            as [(String, Int64, Int64)]
+        {
+            self.history.events.append(
+                LeaderEvent(member: member, term: term).event(at: time * Self.millisecond)
+            )
+        }
+        var expectations = Expectations()
+        expectations.elections = 0
+        let results = Judgement(of: self.history, held: expectations).results
+        #expect(results.first { $0.name == .elections }?.status == .inconclusive)
+    }
 }

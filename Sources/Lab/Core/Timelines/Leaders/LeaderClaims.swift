@@ -12,6 +12,9 @@ package struct LeaderClaims: Sendable {
         package var time: Range<Int64>
     }
 
+    /// How long after its operation a new member may still lead a cluster of its own, in nanoseconds.
+    private static let joinGrace: Int64 = 10_000_000_000
+
     /// In order of their starts.
     package let all: [LeaderClaim]
     /// Those without the claims of a member that is joining, and may lead a cluster of its own until then.
@@ -45,13 +48,14 @@ package struct LeaderClaims: Sendable {
         let joins = all.map { Self.endOfJoin(before: $0, faults: faults, history) }
         self.all = all
         self.ofMembers = zip(all, joins).filter { $1 == nil }.map(\.0)
-        // A new member that takes over a vacant role, or never gives its own up, competes with later leaders.
+        // A new member that takes over a vacant role, or keeps its own for long, competes with later leaders.
         let rivals = zip(all, joins).filter { claim, join in
             guard let join else { return true }
             let isOpposed = all.contains {
                 $0.service == claim.service && $0.since < claim.since && claim.since < $0.until
             }
-            return claim.until >= join && (!isOpposed || claim.until >= timeline.loadEnd)
+            let persists = claim.until >= timeline.loadEnd || claim.until - Self.joinGrace >= join
+            return claim.until >= join && (!isOpposed || persists)
         }.map(\.0)
         var open: [LeaderClaim] = []
         for claim in rivals {
@@ -82,6 +86,7 @@ package struct LeaderClaims: Sendable {
     /// The end of the operation by which a claimant joins; nil if it has had another role since then.
     ///
     /// A member begins to join when the operation starts it; its old process was a full member.
+    /// Raft starts as a follower even in a cluster of its own, so an earlier role counts only for a claim that lasts.
     private static func endOfJoin(
         before claim: LeaderClaim,
         faults: [FaultRecord],
@@ -92,11 +97,11 @@ package struct LeaderClaims: Sendable {
         return faults.lazy.compactMap { operation -> Int64? in
             let end = operation.window(until: .max).upperBound
             guard operation.fault.has(.rejoins), operation.resolved.contains(claim.member),
-                claim.followedAt ?? assumed < end,
                 let start = history.firstStart(of: claim.member, by: operation),
                 start <= claim.since
             else { return nil }
-            return end
+            let joined = claim.until - Self.joinGrace >= end ? min(start, end) : end
+            return claim.followedAt ?? assumed < joined ? end : nil
         }.max()
     }
 

@@ -23,18 +23,23 @@ struct ElectionLimit: Checker {
         }
         let elections = course.elections
         let won = elections.filter(\.isClosed)
-        let starts = won.map { $0.time.lowerBound..<$0.time.lowerBound + 1 }
-        let excused = starts.filter { course.excusedTimes.contains(time: $0.lowerBound) }
-        let claims = elections.map(\.interimClaims).reduce(0, +)
+        let losses = won.map { $0.time.lowerBound..<$0.time.lowerBound + 1 }
+        let excusedTimes = course.excusedTimes.filter { !losses.parts(of: $0).isEmpty }
+        let own = won.filter { !excusedTimes.contains(time: $0.time.lowerBound) }
+        // Without terms, a leader that is never seen to lose its role may have kept it.
+        let proved = own.count { election in
+            let known = election.lowerEnd ?? election.length - election.error
+            let mayHaveStayed = election.oldLeader == election.newLeader && known <= 0
+            return course.history.subject.hasTerms || !mayHaveStayed
+        }
+        let claims = course.leader.vacancies.map(\.interimClaims).reduce(0, +)
         let terms = course.changesOfTerm
-        let reasons =
-            course.circumstances.reasons(
-                during: course.excusedTimes.filter { !excused.parts(of: $0).isEmpty }
-            )
-            + (claims > 0 ? [UnknownReason.possibleLeader.clause] : [])
-            + (terms > elections.count
-                ? ["the responses have terms whose leaders no poll saw"] : [])
-            + (won.count < elections.count ? [UnknownReason.endNotSeen.clause] : [])
+        var reasons = course.circumstances.reasons(during: excusedTimes)
+        if claims > 0 || proved < own.count { reasons.append(UnknownReason.possibleLeader.clause) }
+        if terms > elections.count {
+            reasons.append("the responses have terms whose leaders no poll saw")
+        }
+        if won.count < elections.count { reasons.append(UnknownReason.endNotSeen.clause) }
         let listed = won.prefix(Self.listedMax).map {
             "\($0.newLeader ?? "") at \(course.clock.moment($0.time.upperBound))"
         }
@@ -42,7 +47,7 @@ struct ElectionLimit: Checker {
         return Figure(
             noun: "The number of elections",
             bounds: Bounds(
-                least: Int64(won.count - excused.count),
+                least: Int64(proved),
                 most: Int64(max(terms, elections.count + claims)),
                 reasons: reasons
             ),
