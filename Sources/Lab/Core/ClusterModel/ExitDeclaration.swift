@@ -1,6 +1,6 @@
 /// A circumstance in which a member may exit on purpose.
 package enum ExitSituation: String, CaseIterable, Codable, Sendable {
-    case stopped, cutOff, removed, deposed, diskError, damagedFiles
+    case stopped, lostService, cutOff, removed, deposed, diskError, damagedFiles
 }
 
 /// The exits that the members of a service make on purpose; every other failed exit is a crash.

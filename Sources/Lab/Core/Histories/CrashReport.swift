@@ -6,6 +6,9 @@ package struct CrashReport: Sendable, Hashable {
         7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV", 13: "SIGPIPE", 14: "SIGALRM", 15: "SIGTERM",
     ]
 
+    /// The status with which Go's runtime ends a process.
+    package static let goStatus: Int32 = 2
+
     /// The position of the line that states the cause.
     package let cause: Int
     /// The signal that Go's runtime has caught, before it exited with a status.
@@ -14,13 +17,18 @@ package struct CrashReport: Sendable, Hashable {
     package private(set) var isAlwaysFatal = false
 
     /// The report of Go, Swift, Python, Java or Rust with which the lines end; nil if other output follows it.
-    package init?(endOf lines: [String]) {
+    ///
+    /// Without a trace, a line is Go's report only if the process exited with Go's `status`.
+    package init?(endOf lines: [String], status: Int32?) {
         guard let last = lines.indices.last else { return nil }
         if let cause = lines.lastIndex(where: Self.beginsGoReport),
             cause == last || Self.isGoTrace(lines[last]),
-            cause == last || lines[cause...].contains(where: { $0.hasPrefix("goroutine ") })
+            cause == last && status == Self.goStatus
+                || lines[cause...].contains(where: { $0.hasPrefix("goroutine ") })
         {
-            (self.cause, self.isAlwaysFatal) = (cause, true)
+            self.cause = cause
+            // A program that recovers from a panic gets its trace from this function.
+            self.isAlwaysFatal = !lines[cause...].contains { $0.hasPrefix("runtime/debug.Stack(") }
             self.signal = Self.signal(caughtIn: lines[cause])
         } else if let cause = lines.lastIndex(where: Self.beginsSwiftReport) {
             (self.cause, self.isAlwaysFatal) = (cause, true)

@@ -39,14 +39,27 @@ extension LabEvent {
         case "member" where self["startLimit"] == nil:
             guard self["detail"]?.hasPrefix("start limit") ?? false else { return }
             self.fields.append(Field("startLimit", "yes"))
-        // Their mark was a phrase anywhere in the log, and neither Go nor Swift ends a panic with status 1.
-        case "crash" where self["panic"] == nil && self["status"] != nil || self["status"] == "1":
-            let lines = (self["log"] ?? "").split(whereSeparator: \.isNewline).map(String.init)
+        case "crash" where self["status"] != nil || self["signal"] != nil: self.rereadQuotedLog()
+        default: break
+        }
+    }
+
+    /// Versions 1 to 10 took a panic and a cause in the machine from a phrase anywhere in the log.
+    private mutating func rereadQuotedLog() {
+        let lines = (self["log"] ?? "").split(whereSeparator: \.isNewline).map(String.init)
+        let status = self["status"].flatMap { Int32($0) }
+        let report = CrashReport(endOf: lines, status: status)
+        if self["panic"] == nil || status != CrashReport.goStatus {
             self.fields.removeAll { $0.name == "panic" }
-            if let report = CrashReport(endOf: lines), report.signal == nil {
+            let hasErrorStatus = status.map { (1...128).contains($0) || $0 > 192 } ?? false
+            if let report, report.signal == nil, report.isAlwaysFatal || hasErrorStatus {
                 self.fields.append(Field("panic", "yes"))
             }
-        default: break
+        }
+        // The quotation of a long report of Go is only its start.
+        let words = self["panic"] != nil && report == nil ? [self["firstLine"] ?? ""] : lines
+        if MachineError.named(in: words, report: report, wasReady: self["starting"] == nil) == nil {
+            self.fields.removeAll { $0.name == "machineError" }
         }
     }
 

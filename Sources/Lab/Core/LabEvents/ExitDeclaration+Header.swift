@@ -39,6 +39,9 @@ extension History {
             return ExitDeclaration(field: field.value)
         }
         guard service == nil else { return .system }
-        return .store(hasDependencies: self.hasEtcdAPI && !self.dependencies.isEmpty)
+        // Beside etcd and `ternd`, dependencies serve only the user's programs.
+        let entries = self.events(of: RosterEvent.self).flatMap(\.event.entries)
+        let hasProfile = self.hasEtcdAPI && !entries.contains(where: \.isBuiltInStore)
+        return .store(hasDependencies: hasProfile && !self.dependencies.isEmpty)
     }
 }

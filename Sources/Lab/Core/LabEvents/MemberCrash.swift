@@ -38,6 +38,8 @@ package struct MemberCrash: RunEvent, Hashable {
     package var sent: SentSignal?
     /// Whether its log ends with a `CrashReport`.
     package var isPanic = false
+    /// Whether it was ended on request after a trace, which it may have logged and survived.
+    package var endsWithTrace = false
     /// The first line of the panic or fatal error.
     package var firstLine: String?
     /// The start of the panic, or else the first error and the last lines.
@@ -59,6 +61,7 @@ package struct MemberCrash: RunEvent, Hashable {
             self.sent = SentSignal(signal: signal, time: time)
         }
         self.isPanic = event.flag("panic")
+        self.endsWithTrace = event.flag("trace")
         self.firstLine = event["firstLine"]?.escapedLogLine
         self.log = (event["log"] ?? "").split { $0 == "\n" || $0 == "\r\n" }.map(\.escapedLogLine)
         self.machineError = event["machineError"]
@@ -69,7 +72,8 @@ package struct MemberCrash: RunEvent, Hashable {
             "member": self.member, "started": self.startedAt, "starting": !self.wasReady,
             "status": self.exitStatus, "signal": self.signal, "sentSignal": self.sent?.signal,
             "sentAt": self.sent?.time, "panic": self.isPanic, "firstLine": self.firstLine,
-            "machineError": self.machineError, "log": self.log.joined(separator: "\n"),
+            "trace": self.endsWithTrace, "machineError": self.machineError,
+            "log": self.log.joined(separator: "\n"),
         ])
     }
 
@@ -89,5 +93,12 @@ package struct MemberCrash: RunEvent, Hashable {
             return self.exitStatus == 0 ? nil : self.exitStatus
         }
         return signal == 9 || signal == self.sent?.signal ? nil : 128 &+ signal
+    }
+}
+
+extension History {
+    /// The crash events, without those that only note a trace.
+    package var crashes: [(time: Int64, event: MemberCrash)] {
+        self.events(of: MemberCrash.self).filter { !$0.event.endsWithTrace }
     }
 }

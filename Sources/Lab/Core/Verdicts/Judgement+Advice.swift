@@ -52,7 +52,7 @@ extension Judgement {
             return ["Next: raise the duration or the rate."]
         }
         // An operation that succeeded has dealt with the exits of its members.
-        let crash = history.events(of: MemberCrash.self).first { time, crash in
+        let crash = history.crashes.first { time, crash in
             !self.course.faults.contains {
                 $0.isOperation && $0.resolved.contains(crash.member)
                     && $0.requestedStart <= time

@@ -10,8 +10,8 @@ import Testing
     private static let rust =
         "thread 'main' panicked at a.rs:2:5:\nlost\nnote: run with `RUST_BACKTRACE=1` to display"
 
-    private func report(_ text: String) -> CrashReport? {
-        CrashReport(endOf: text.split(separator: "\n").map(String.init))
+    private func report(_ text: String, status: Int32? = 2) -> CrashReport? {
+        CrashReport(endOf: text.split(separator: "\n").map(String.init), status: status)
     }
 
     @Test(arguments: [(go, 1), (python, 4), (java, 1), (rust, 1)])
@@ -34,5 +34,15 @@ import Testing
 
     @Test func `a trap of Swift is a report`() {
         #expect(self.report("Raft/Log.swift:7: Fatal error: gap\nadvice")?.cause == 0)
+    }
+
+    @Test(arguments: ["fatal error: lost the quorum", "SIGTERM: shutting down"])
+    func `a single line is a report only with the status of Go`(text: String) {
+        #expect([1, 2, 139].map { self.report(text, status: $0) != nil } == [false, true, false])
+    }
+
+    @Test func `a panic that Go's program has logged itself may not be fatal`() throws {
+        let text = "panic: x\ngoroutine 7 [running]:\nruntime/debug.Stack()\n\t/stack.go:24"
+        #expect(try !#require(self.report(text, status: nil)).isAlwaysFatal)
     }
 }

@@ -236,6 +236,7 @@ import Verdicts
         )
         var failure = MemberStateEvent(.failed, of: "n1")
         failure.detail = "start limit reached: 2 starts within 60 seconds"
+        failure.isAtStartLimit = true
         let verdict = try self.judge(
             adding: [failure.event(at: 4), RunPhase.recovery.event(at: 6)] + kill.events
         )

@@ -76,4 +76,20 @@ import Verdicts
         #expect(history.events(of: MemberStateEvent.self).map(\.event.isAtStartLimit) == [true])
         #expect(history.events(of: MemberCrash.self).map(\.event.isPanic) == [true, false])
     }
+
+    @Test func `an older version keeps only the marks that a process's last words support`() throws
+    {
+        let history = try self.read(
+            #"""
+            {"type":"header","version":10}
+            {"type":"event","time":1,"event":"crash","member":"a","status":1,"machineError":"out of memory","log":"out of memory\n  File \"a.py\"\nOSError: x"}
+            {"type":"event","time":2,"event":"crash","member":"a","status":1,"starting":"yes","machineError":"out of memory","log":"out of memory\nbye"}
+            {"type":"event","time":3,"event":"crash","member":"a","signal":9,"panic":"yes","log":"panic: recovered\nserving"}
+            {"type":"event","time":4,"event":"crash","member":"a","status":1,"panic":"yes","log":"fatal error: lost the quorum"}
+            """#
+        )
+        let crashes = history.events(of: MemberCrash.self).map(\.event)
+        #expect(crashes.map(\.machineError) == [nil, "out of memory", nil, nil])
+        #expect(crashes.map(\.isPanic) == [true, false, false, false])
+    }
 }

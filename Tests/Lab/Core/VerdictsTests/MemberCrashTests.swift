@@ -70,7 +70,8 @@ import Verdicts
             ("remove n1", .segfault, 0...11, true), ("replace n1", .refusal, 12...13, false),
             ("replace n1", .error, 12...13, true), ("replace n1", .refusal, 12...21, true),
             ("upgrade n1 --store tern", .refusal, 12...13, true),
-            ("replace n1", .panic, 12...13, true), ("remove n1", .refusal, 12...13, false),
+            ("replace n1", .panic, 12...13, true), ("remove n1", .panic, 12...13, false),
+            ("remove n1", .refusal, 12...13, false),
             ("upgrade n1 --store tern", .panic, 0...13, true),
             ("upgrade n1 --store tern", .segfault, 12...13, true),
         ] as [(String, Exit, ClosedRange<Int64>, Bool)]
@@ -168,10 +169,11 @@ import Verdicts
     @Test(
         arguments: [
             (nil, 13, "signal 13"), (139, nil, "signal 11"), (nil, 15, "signal 15"),
-            (255, nil, "exit status 255"), (nil, 9, nil), (137, nil, nil), (0, nil, nil),
+            (255, nil, "exit status 255"), (nil, 9, "a panic"), (137, nil, "a panic"),
+            (0, nil, nil),
         ] as [(Int32?, Int32?, String?)]
     )
-    func `every signal but SIGKILL is a crash, also behind a start script, and no log makes one`(
+    func `a panic is a crash with every exit but a clean one, also behind a start script`(
         status: Int32?,
         signal: Int32?,
         exit: String?
@@ -302,5 +304,18 @@ import Verdicts
         #expect(
             try self.judge(exit, life, under: step, system: "toy").outcome.violations.count == count
         )
+    }
+
+    @Test(arguments: [Exit.panic, .error], [9, 15] as [Int32])
+    func `the lab's signal hides no panic, and a trace before it is a remark`(
+        exit: Exit,
+        signal: Int32
+    ) throws {
+        let verdict = try self.judge(exit, 0...5) {
+            ($0.exitStatus, $0.signal, $0.endsWithTrace) = (nil, signal, exit == .error)
+            $0.sent = .init(signal: 15, time: 4 * Self.second)
+        }
+        #expect((verdict.status == .violated) == (exit == .panic))
+        #expect(verdict.remarks.contains { $0.contains("stack trace") } == (exit == .error))
     }
 }

@@ -196,7 +196,7 @@ import Verdicts
         )
         let wider = "exits: [{status: 1, when: stopped}, {status: 2, when: cutOff, panics: true}]"
         #expect(cutOff.remarks.contains { $0.hasSuffix(wider) })
-        let connected = try self.judge(status: 2, under: "kill metrics1", exits: nil)
+        let connected = try self.judge(status: 2, under: "kill db3", exits: nil)
         #expect(connected.status == .violated && !connected.remarks.joined().contains("exits:"))
     }
 
@@ -370,5 +370,42 @@ import Verdicts
         }
         let verdict = Judgement(of: try self.history(under: "isolate db1", events), held: .unspoken)
         #expect(verdict.undecided.map(\.reason).contains(.noRecovery) == hasCrashed)
+    }
+
+    @Test(arguments: [("kill metrics1", true), ("isolate db1", true), ("kill db2,db3", false)])
+    func `a service may declare that it exits without another service`(
+        fault: String,
+        isExcused: Bool
+    ) throws {
+        let verdict = try self.judge(status: 1, under: fault, exits: "1:lostService")
+        #expect(verdict.outcome.violations.isEmpty == isExcused)
+        #expect(try self.judge(status: 1, under: "kill metrics1", exits: nil).status == .violated)
+    }
+
+    @Test(arguments: [("etcd", false), ("kine", true)])
+    func `only a store with a profile may exit without a dependency`(kind: String, mayExit: Bool) {
+        var history = History()
+        history.header = HeaderKey.fields([.dependencies: "mock"])
+        let entry = RosterEvent.Entry(member: "n1", isLearner: false, kind: kind, version: "1")
+        history.events = [RosterEvent(entries: [entry]).event(at: 0)]
+        #expect(history.exitDeclaration(ofService: nil) == .store(hasDependencies: mayExit))
+    }
+
+    @Test(
+        arguments: [(13, nil, true), (nil, 1, false), (nil, 139, true), (10, nil, false)]
+            as [(Int32?, Int32?, Bool)]
+    )
+    func `an exit without a crash event is undecided unless it is excused`(
+        signal: Int32?,
+        status: Int32?,
+        isUndecided: Bool
+    ) throws {
+        var request = MemberStateEvent(.killed, of: "db1")
+        request.signal = 10
+        var exit = MemberStateEvent(.exited, of: "db1")
+        (exit.signal, exit.exitStatus) = (signal, status)
+        let events = [request.event(at: 11 * Self.second), exit.event(at: 12 * Self.second)]
+        let verdict = Judgement(of: try self.history(under: "isolate db1", events), held: .unspoken)
+        #expect(verdict.undecided.map(\.reason).contains(.incompleteHistory) == isUndecided)
     }
 }

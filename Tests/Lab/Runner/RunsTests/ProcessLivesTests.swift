@@ -13,7 +13,8 @@ import Testing
     private func crashes(
         _ processes: [(output: String, status: Int32?)],
         then last: String = "",
-        hasOffsets: Bool
+        hasOffsets: Bool,
+        becomeReady: Bool = true
     ) throws -> [MemberCrash] {
         var lives = ProcessLives()
         var log = ""
@@ -21,6 +22,7 @@ import Testing
             var event = MemberEvent(.started, member: "n1", pid: nil)
             event.logOffset = hasOffsets ? log.utf8.count : nil
             lives.take(event)
+            if becomeReady { lives.take(MemberEvent(.ready, member: "n1", pid: nil)) }
             log += output
         }
         for (output, status) in processes {
@@ -45,7 +47,7 @@ import Testing
                 ("ready\n", nil),
                 ("too many open files\npanic: second\n" + Self.stacks, 2),
             ],
-            then: "panic: third\n",
+            then: "panic: third\n" + Self.stacks,
             hasOffsets: hasOffsets
         )
         #expect(
@@ -67,7 +69,8 @@ import Testing
             then: trace,
             hasOffsets: true
         )
-        #expect(crashes.map(\.isPanic) == [true, false])
+        #expect(crashes.map(\.isPanic) == [true, false, false])
+        #expect(crashes.map(\.endsWithTrace) == [false, false, true])
     }
 
     @Test func `the first error and the end are quoted`() throws {
@@ -107,8 +110,24 @@ import Testing
     @Test(arguments: [true, false])
     func `a kill does not hide a panic`(_ hasOffsets: Bool) throws {
         #expect(
-            try self.crashes([("panic: first\n", nil)], hasOffsets: hasOffsets).map(\.firstLine)
+            try self.crashes([("panic: first\n" + Self.stacks, nil)], hasOffsets: hasOffsets).map(
+                \.firstLine
+            )
                 == ["panic: first"]
         )
+    }
+
+    @Test func `a line about a signal does not replace the fatal one`() throws {
+        let crashes = try self.crashes([("SIGTERM: shutting down\n", 139)], hasOffsets: true)
+        #expect(crashes.map(\.endingSignal) == [11])
+    }
+
+    @Test(arguments: [true, false])
+    func `a cause in the machine may precede the last lines only of a failed start`(
+        isReady: Bool
+    ) throws {
+        let output = "bind: Address already in use\nFailed listening on port 6379, aborting.\n"
+        let crashes = try self.crashes([(output, 1)], hasOffsets: true, becomeReady: isReady)
+        #expect(crashes.map(\.machineError) == [isReady ? nil : "address already in use"])
     }
 }

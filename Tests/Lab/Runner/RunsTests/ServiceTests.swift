@@ -61,6 +61,21 @@ import Testing
         #expect(output.contains(status == 0 ? "1 restart" : "app1 ended with"))
     }
 
+    @Test func `a run records the unit's stop signal, and no exits for a program's dependency`()
+        async throws
+    {
+        let shell = try self.shell(
+            "duration: 2s\nschedule: [{at: 0.5s, fault: stop n1, for: 100ms}]"
+        )
+        let cluster = try Files.readText(shell.path("own.yaml"))
+        try shell.write(cluster + "\nsystemd: {killSignal: SIGINT}\n", to: "own.yaml")
+        let history = try await shell.run(store: "tern")
+        let events = history.events(of: MemberStateEvent.self).map(\.event)
+        #expect(events.first { $0.member == "n1" && $0.state == .stopping }?.signal == 2)
+        let exits = try #require(history.header.first { $0.name == "exits" })
+        #expect(!exits.value.contains("cutOff"))
+    }
+
     @Test func `a program that is never ready fails the run`() async throws {
         let shell = try self.shell("program: {ready: {output: up, timeout: 100ms}}")
         #expect(

@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Faults
 package import Histories
 import LabEvents
@@ -29,7 +30,14 @@ package struct CutOff {
     }
 
     /// Nil unless a process may have been cut off in its last 10 s.
-    package func certainty(of member: String, startedAt: Int64?, at time: Int64) -> Certainty? {
+    ///
+    /// For `lostService`, only the system's other services count.
+    package func certainty(
+        of member: String,
+        startedAt: Int64?,
+        at time: Int64,
+        in situation: ExitSituation = .cutOff
+    ) -> Certainty? {
         let since = max(startedAt ?? .min, time - Self.grace)
         let recent = self.faults.filter { $0.requestedStart <= time && since < $0.end ?? .max }
         // A power loss cuts the links of a member before it kills the process.
@@ -40,11 +48,15 @@ package struct CutOff {
         let lacksDependency = recent.contains {
             $0.ends.contains(where: self.dependencies.contains)
         }
-        if isLosingPower || lacksDependency { return .certain }
+        if situation == .cutOff, isLosingPower || lacksDependency { return .certain }
         let roster = (self.rosters.last { $0.time <= time } ?? self.rosters.first)?.event.entries
         guard let roster, let own = roster.first(where: { $0.member == member }) else { return nil }
         let peers = roster.filter { !$0.isBuiltInStore && $0.kind == own.kind }
-        let services = [peers, roster.filter(\.isBuiltInStore)].filter { !$0.isEmpty }
+        let others = roster.filter { !$0.isBuiltInStore && $0.kind != own.kind }
+        let services =
+            situation == .cutOff
+            ? [peers, roster.filter(\.isBuiltInStore)].filter { !$0.isEmpty }
+            : Array(Dictionary(grouping: others, by: \.kind).values)
         let states = recent.flatMap { fault in
             let start = max(since, fault.window(until: .max).lowerBound)
             let interrupted = roster.map(\.member).filter {

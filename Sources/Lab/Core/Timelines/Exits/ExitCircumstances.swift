@@ -7,17 +7,19 @@ package import LabEvents
 package struct ExitCircumstances: Sendable, Hashable {
     /// In the order of `ExitSituation.allCases`.
     package var situations: [ExitSituation]
-    /// Whether losses or delays may have cut it off.
-    package var mayBeCutOff: Bool
+    /// Those that losses or delays may have caused.
+    package var possible: [ExitSituation]
 
     package init(of crash: MemberCrash, at time: Int64, in course: RunCourse, _ cutOff: CutOff) {
         let exit = ObservedExit(crash: crash, time: time, course: course)
-        let certainty = cutOff.certainty(of: crash.member, startedAt: crash.startedAt, at: time)
-        self.mayBeCutOff = certainty == .possible
+        func certainty(_ situation: ExitSituation) -> CutOff.Certainty? {
+            cutOff.certainty(of: crash.member, startedAt: crash.startedAt, at: time, in: situation)
+        }
+        self.possible = [.lostService, .cutOff].filter { certainty($0) == .possible }
         self.situations = ExitSituation.allCases.filter {
             switch $0 {
             case .stopped: crash.sent?.asksToStop(at: time) ?? false
-            case .cutOff: certainty == .certain
+            case .lostService, .cutOff: certainty($0) == .certain
             case .removed: exit.isLeaving || exit.isJoining
             case .deposed: exit.isDeposed
             case .diskError: exit.hadDiskError
@@ -54,9 +56,12 @@ private struct ObservedExit {
         self.course.history.firstStart(of: self.crash.member, by: operation) ?? .max
     }
 
+    /// Every process of a removal is leaving, and those of a replacement until the new member starts.
     var isLeaving: Bool {
         self.operationsInProgress.contains {
-            $0.fault.has(.removesMember) && self.start < $0.requestedStart
+            guard $0.fault.has(.removesMember) else { return false }
+            let successor = self.course.history.firstStart(of: self.crash.member, by: $0)
+            return !$0.fault.has(.rejoins) || self.start < successor ?? $0.requestedStart
         }
     }
 
@@ -67,7 +72,7 @@ private struct ObservedExit {
         let isAccepted = self.crash.wasReady && self.course.history.hasEtcdAPI
         return !isAccepted && !self.crash.isPanic
             && self.operationsInProgress.contains {
-                ($0.fault.has(.rejoins) || $0.fault.has(.removesMember))
+                $0.fault.has(.rejoins)
                     && self.start >= $0.requestedStart
                     && (!$0.fault.kind.damagesDisk || self.start >= self.firstStart(by: $0))
             }

@@ -56,13 +56,18 @@ package struct UnplannedExit: Sendable, Hashable {
                 crash =
                     crashes.first { $0.time == time && $0.event.member == event.member }?.event
                     ?? crash
-                if Self.mayFence(crash, of: services.service(of: event.member), in: history) {
-                    exit.selfFencing = cutOff.certainty(
+                let service = services.service(of: event.member)
+                let cuts = [ExitSituation.cutOff, .lostService].filter {
+                    Self.mayFence(crash, of: service, when: $0, in: history)
+                }.compactMap {
+                    cutOff.certainty(
                         of: event.member,
                         startedAt: starts[event.member],
-                        at: time
+                        at: time,
+                        in: $0
                     )
                 }
+                exit.selfFencing = cuts.contains(.certain) ? .certain : cuts.first
                 exits.append(exit)
             default: break
             }
@@ -78,11 +83,12 @@ package struct UnplannedExit: Sendable, Hashable {
     private static func mayFence(
         _ exit: MemberCrash,
         of service: String?,
+        when situation: ExitSituation,
         in history: History
     ) -> Bool {
-        guard let status = exit.failedStatus else { return service != nil }
+        guard let status = exit.failedStatus else { return service != nil && situation == .cutOff }
         let declaration = history.exitDeclaration(ofService: service)
-        return declaration?.allows(status: status, isPanic: exit.isPanic, when: .cutOff) ?? false
+        return declaration?.allows(status: status, isPanic: exit.isPanic, when: situation) ?? false
     }
 }
 

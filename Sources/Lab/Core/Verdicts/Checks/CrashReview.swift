@@ -29,30 +29,36 @@ struct CrashReview {
         let load = course.timeline.start(of: .load) ?? (hasSetup ? .max : .min)
         let crashes = course.history.events(of: MemberCrash.self)
         for (time, crash) in crashes {
+            let hasExit = crash.signal != nil || crash.exitStatus ?? 0 != 0
             if time < load {
                 self.name(crash, at: time, because: "the load had not begun")
             } else if let status = crash.failedStatus {
                 self.judge(crash, status: status, at: time)
+            } else if crash.isPanic, hasExit {
+                // A signal that was sent has hidden the panic's own status.
+                self.judge(crash, status: CrashReport.goStatus, at: time)
             } else if crash.isPanic, crash.exitStatus != 0 {
                 self.name(crash, at: time, because: "the run saw no exit that belongs to it")
+            } else if crash.endsWithTrace {
+                self.name(crash, at: time, because: "it may have caught that error and gone on")
             }
         }
-        // Older and interrupted runs have no crash events.
-        let judged = Set(
-            crashes.map(\.time) + course.history.events(of: Violation.self).map(\.time)
-        )
-        for (time, event) in course.history.events(of: MemberStateEvent.self)
-        where event.state == .exited && event.sender == nil && !judged.contains(time) {
-            var crash = MemberCrash(member: event.member)
-            (crash.exitStatus, crash.signal) = (event.exitStatus, event.signal)
-            // Without a sender, an older history does not tell who sent a signal that asks to stop.
-            guard ![1, 2, 3, 15].contains(crash.endingSignal) else { continue }
-            self.name(crash, at: time, because: "the history lacks its circumstances")
+        for (time, crash) in course.history.exitsWithoutCrashEvent where time > 0 {
+            if time < load {
+                self.name(crash, at: time, because: "the load had not begun")
+            } else if let status = crash.failedStatus {
+                self.judge(crash, status: status, at: time, hasCrashEvent: false)
+            }
         }
         self.outcome.append(CheckOutcome(undecided: course.membersLeftDown(self.services)))
     }
 
-    private mutating func judge(_ crash: MemberCrash, status: Int32, at time: Int64) {
+    private mutating func judge(
+        _ crash: MemberCrash,
+        status: Int32,
+        at time: Int64,
+        hasCrashEvent: Bool = true
+    ) {
         let member = crash.member
         let service = self.services.service(of: member)
         guard let declaration = self.course.history.exitDeclaration(ofService: service) else {
@@ -67,17 +73,23 @@ struct CrashReview {
         if let situation = seen.situations.last(where: allows) {
             // `RunCourse.exits` lacks the exits after a signal.
             self.name(crash, at: time, because: situation.clause, always: situation == .stopped)
-        } else if let error = crash.machineError, crash.endingSignal == nil,
+        } else if let error = crash.machineError, !ExitDeclaration.signalStatuses.contains(status),
             !seen.situations.contains(.diskError)
         {
             self.outcome.doubt(.environment, "\(member) exited with \"\(error)\".")
             self.name(crash, at: time, because: "the cause is in the machine")
-        } else if seen.mayBeCutOff, allows(.cutOff) {
+        } else if seen.possible.contains(where: allows) {
             self.outcome.doubt(
                 .possibleSelfFencing,
                 "\(member) exited at \(self.course.clock.moment(time)), when losses or delays may have cut it off; see logs/\(member).log."
             )
             self.name(crash, at: time, because: "it may have been cut off")
+        } else if !hasCrashEvent {
+            self.outcome.doubt(
+                .incompleteHistory,
+                "\(member) ended with \(crash.exitText) at \(self.course.clock.moment(time)), and the history lacks the circumstances."
+            )
+            self.name(crash, at: time, because: "the history lacks its circumstances")
         } else {
             self.outcome.violations.append(self.finding(crash, at: time))
             guard let situation = seen.situations.last, self.services.canDeclareExits(of: member)
@@ -101,6 +113,8 @@ struct CrashReview {
         let verb: String
         if crash.isPanic {
             verb = "panicked"
+        } else if crash.endsWithTrace {
+            verb = "had logged a stack trace last when it was ended"
         } else if let signal = crash.endingSignal, crash.failedStatus != nil {
             verb = "died of \(CrashReport.signalNames[signal] ?? "signal \(signal)")"
         } else if always, let status = crash.failedStatus {
@@ -132,8 +146,7 @@ struct CrashReview {
             } else {
                 " during \(active.joined(separator: " and "))"
             }
-        let exit =
-            crash.endingSignal.map { "signal \($0)" } ?? "exit status \(crash.exitStatus ?? 0)"
+        let exit = crash.exitText
         var violation = Violation(
             .memberCrash,
             sentence: "\(crash.member) crashed with \(exit)\(cause).",
@@ -146,11 +159,19 @@ struct CrashReview {
     }
 }
 
+extension MemberCrash {
+    fileprivate var exitText: String {
+        guard let status = self.failedStatus else { return "a panic" }
+        return self.endingSignal.map { "signal \($0)" } ?? "exit status \(status)"
+    }
+}
+
 extension ExitSituation {
     /// Completes the sentence "This is not counted as a violation, because".
     fileprivate var clause: String {
         switch self {
         case .stopped: "it had been told to stop"
+        case .lostService: "it had lost another service"
         case .cutOff: "it was cut off"
         case .removed: "it was leaving or joining the cluster"
         case .deposed: "it handed over the leadership"

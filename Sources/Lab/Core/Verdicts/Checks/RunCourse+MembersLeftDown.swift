@@ -15,7 +15,7 @@ extension RunCourse {
         else { return [] }
         let roster = self.history.events(of: RosterEvent.self).last?.event.entries ?? []
         let subjects = self.timeline.voters(at: end)
-        let crashed = self.history.events(of: MemberCrash.self).map(\.event.member)
+        let crashed = self.history.crashes.map(\.event.member)
         let lastHeal = self.faults.compactMap(\.end).max() ?? load
         let changes = self.history.events(of: MemberStateEvent.self).filter { $0.time < end }
         return roster.map(\.member).compactMap { member in

@@ -103,7 +103,7 @@ extension ResolvedCluster {
 
     /// The defaults are recorded too, so that a later release judges the run alike.
     private var exitFields: [LabEvent.Field] {
-        let hasDependencies = self.hasEtcdAPI && !self.dependencyNames.isEmpty
+        let hasDependencies = self.profile != nil && !self.dependencyNames.isEmpty
         let store = self.profile?.exits ?? .store(hasDependencies: hasDependencies)
         return (self.storeMembers.isEmpty ? [] : [store.field(forService: nil)])
             + self.serviceGroups.map { ($0.exits ?? .system).field(forService: $0.service.name) }

@@ -57,7 +57,7 @@ package struct MemberEvent: Codable, Hashable, Sendable {
     package var detail: String?
     /// For `started`, the position in the member's log at which the process's output begins.
     package var logOffset: Int?
-    /// For `killed`, the signal that was sent; for `exited`, the one that ended the process.
+    /// For `killed` and `stopping`, the signal that was sent; for `exited`, the one that ended the process.
     package var signal: Int32?
     /// For `exited` without a signal.
     package var exitStatus: Int32?

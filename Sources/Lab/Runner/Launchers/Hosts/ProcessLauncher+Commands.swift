@@ -20,7 +20,11 @@ extension ProcessLauncher {
             self.members[name]?.state = .stopped
             return
         }
-        if managed.state != .stopping { self.tell(.stopping, name) }
+        if managed.state != .stopping {
+            var event = MemberEvent(.stopping, member: name, pid: child.pid)
+            event.signal = managed.service.unit.killSignal
+            self.send(event)
+        }
         self.members[name]?.state = .stopping
         self.members[name]?.isSignalled = true
         switch managed.service.killMode {

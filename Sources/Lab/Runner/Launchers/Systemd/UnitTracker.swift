@@ -34,6 +34,10 @@ struct UnitTracker: Sendable {
     private func text(_ name: String) -> String { self.properties[name]?.text ?? "" }
     private func number(_ name: String) -> Int64 { self.properties[name]?.number ?? 0 }
 
+    private var killSignal: Int32 {
+        self.properties["KillSignal"]?.number.flatMap { Int32(exactly: $0) } ?? SIGTERM
+    }
+
     var isFrozen: Bool { ["freezing", "frozen"].contains(self.text("FreezerState")) }
 
     /// Whether the unit is down according to the newest properties.
@@ -85,6 +89,7 @@ struct UnitTracker: Sendable {
         let next = self.nextState(isSettled: isSettled)
         if next != self.state, let (kind, detail) = self.transition(to: next) {
             var event = self.event(kind, detail)
+            if kind == .stopping { event.signal = self.killSignal }
             if kind == .stopping, !self.isStopRequested { event.isExternal = true }
             if kind == .paused, self.isStoppedExternally { event.isExternal = true }
             self.isAtStartLimit = kind == .failed && !self.isHeld && self.hasHitStartLimit(in: next)
@@ -138,8 +143,10 @@ struct UnitTracker: Sendable {
             pid: self.process?.pid,
             isWatchdogTimeout: self.text("Result") == "watchdog"
         )
-        // systemd may report the exit without the stop that came before it.
-        if event.signal == SIGTERM { event.sender = self.isStopRequested ? .lab : .systemd }
+        // systemd may report the exit without the stop that came before it, so an outsider's signal looks the same.
+        if event.signal == self.killSignal || event.exitStatus == 128 + self.killSignal {
+            event.sender = self.isStopRequested ? .lab : .systemd
+        }
         if event.signal == SIGKILL, self.isStopRequested { event.sender = .lab }
         self.lastExit = event.detail
         self.isSuspended = false

@@ -32,7 +32,7 @@ package struct MergedLog: Hashable, Sendable {
                 Entry(time: fault.effectiveEnd, text: "ended: \(fault.title)"),
             ]
         }
-        let crashes = history.events(of: MemberCrash.self).map {
+        let crashes = history.crashes.map {
             Entry(time: $0.time, text: "\($0.event.member) crashed")
         }
         return faults.filter { $0.time != nil } + crashes

@@ -26,7 +26,7 @@ struct ViolationContext {
             + finding.messages.map { history.watchBatches[$0].time }
         let crash =
             finding.kind == .memberCrash
-            ? history.events(of: MemberCrash.self).map(\.time).min() : nil
+            ? history.crashes.map(\.time).min() : nil
         let end = times.max() ?? crash ?? .max
         let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
         self.end = end

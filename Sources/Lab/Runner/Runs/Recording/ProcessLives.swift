@@ -20,7 +20,7 @@ package struct ProcessLives {
             crash.wasReady = self.wasReady
             if exit.isWatchdogTimeout ?? false {
                 crash.sent = .init(signal: 6, time: exit.time - origin)
-            } else if exit.sender != nil, let signal = exit.signal {
+            } else if exit.sender != nil, let signal = crash.endingSignal {
                 crash.sent = .init(signal: signal, time: exit.time - origin)
             } else if let request = self.request {
                 crash.sent = .init(signal: request.signal ?? 15, time: request.time - origin)
@@ -90,7 +90,7 @@ package struct ProcessLives {
             } else if crash.failedStatus != nil {
                 rest.describeNext(&crash, isLast: index == lives.count - 1)
             }
-            if crash.failedStatus != nil || crash.isPanic {
+            if crash.failedStatus != nil || crash.isPanic || crash.endsWithTrace {
                 crashes.append((exit.time - origin, crash))
             }
         }

@@ -4,12 +4,6 @@ package import LabEvents
 
 /// The lines of a member's log, from which a crash gets its report and its quotation.
 package struct LogLines {
-    /// Errors for which the machine is responsible, and not the member.
-    private static let machineErrors = [
-        "address already in use", "no space left on device", "too many open files",
-        "out of memory", "cannot allocate memory", "resource temporarily unavailable", "newosproc",
-        "disk quota exceeded",
-    ]
     private static let quotedMax = 8
     /// The number of last lines in which the first error is sought.
     private static let searchedMax = 1_000
@@ -19,9 +13,10 @@ package struct LogLines {
 
     /// Describes a crash by the output of its process.
     package func describe(_ crash: inout MemberCrash) {
-        let report = CrashReport(endOf: self.lines)
+        let report = CrashReport(endOf: self.lines, status: crash.exitStatus)
         // A process that did not fail may have logged a trace and gone on.
         let counts = crash.failedStatus != nil || report?.isAlwaysFatal ?? false
+        crash.endsWithTrace = report != nil && !counts
         self.describe(&crash, by: counts ? report : nil)
     }
 
@@ -41,8 +36,12 @@ package struct LogLines {
     }
 
     private func describe(_ crash: inout MemberCrash, by report: CrashReport?) {
-        if let caught = report?.signal, crash.exitStatus != nil { crash.signal = caught }
-        crash.isPanic = report != nil && (report?.signal == nil || crash.signal == nil)
+        if let caught = report?.signal, crash.exitStatus == CrashReport.goStatus {
+            crash.signal = caught
+        }
+        // Go's report of a signal is no panic if the exit or the sender accounts for it.
+        let isSignal = report?.signal.map { crash.endingSignal != nil || $0 == crash.sent?.signal }
+        crash.isPanic = report != nil && !(isSignal ?? false)
         let recent = self.lines.suffix(Self.searchedMax)
         func first(with words: String...) -> Int? {
             recent.firstIndex { line in words.contains(where: line.lowercased().contains) }
@@ -60,8 +59,10 @@ package struct LogLines {
             crash.log = Array(report?.isAlwaysFatal ?? false ? end[(error ?? 0)...] : end)
         }
         crash.firstLine = fatal.map { self.lines[$0] }
-        // Only the words with which the process ended are evidence of a cause.
-        let cause = (report.map { self.lines[$0.cause] } ?? self.lines.last ?? "").lowercased()
-        crash.machineError = Self.machineErrors.first { cause.contains($0) }
+        crash.machineError = MachineError.named(
+            in: self.lines,
+            report: report,
+            wasReady: crash.wasReady
+        )
     }
 }
