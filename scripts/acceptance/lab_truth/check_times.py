@@ -77,23 +77,28 @@ def check_rows(run: Run) -> Iterator[Disagreement]:
         own = [entry for entry in run.verdict["writeOutages"] or [] if entry["fault"] == step.report["id"]]
         in_row = (step.report["writeOutage"] or {"length": 0})["length"] / 1e9
         listed = max((entry["length"] / 1e9 for entry in own), default=0)
-        if in_row != listed:
+        # Without an outage, a row has the gap of its election, which is below the floor.
+        is_short = not own and in_row <= (run.verdict["resolution"]["writeOutages"] or 0) / 1e9
+        if in_row != listed and not is_short:
             yield Disagreement("step-has-wrong-outage", f"the longest write outage of {step.report['fault']} is "
                                f"listed as {listed:.2f} s, and its row has {in_row:.2f} s")
 
 
 def check_attribution(run: Run) -> Iterator[Disagreement]:
     """A period belongs to the last step begun that was active or recovering at its start."""
+    recovered = {step.report["id"]: step.span.end + figures.recovery(run, step).most for step in run.steps}
     for name in ("writeOutages", "readOutages", "elections"):
         # Releases without bounds rank the causes.
         for entry in (entry for entry in run.verdict[name] or [] if "bounds" in entry):
             start = whole_span(run, entry).start
             onset = Span(start, start).widened(ONSET_MARGIN + run.lateness(Span(start, start)))
-            active = [step for step in run.steps if step.report["tookEffect"]
+            # A step on the user's program has no row among the outages.
+            steps = [step for step in run.steps if not step.instances]
+            active = [step for step in steps if step.report["tookEffect"]
                       and step.span.start < onset.start and onset.end < run.span(step.report["requested"]).end]
             since = max((step.span.start for step in active), default=0)
-            allowed = [step.report["id"] for step in run.steps if since <= step.span.start < onset.end
-                       and onset.start < step.span.end + figures.recovery(run, step).most]
+            allowed = [step.report["id"] for step in steps if since <= step.span.start < onset.end
+                       and onset.start < recovered[step.report["id"]]]
             if entry["fault"] not in (allowed if active else [*allowed, None]):
                 yield Disagreement("wrong-step", f"the entry of {name} at {run.moment(start)} belongs to one of the "
                                    f"steps {allowed}, and the lab says {entry['fault']}")

@@ -55,7 +55,9 @@ def compare(folder: pathlib.Path) -> Result:
     result = Result(plan, folder)
     for log in folder.glob("out/**/logs/*.log"):
         text = log.read_text(errors="replace")
-        if text.count("Traceback") > text.count(", in planted_error"):
+        # A planted error in the handler of another has both tracebacks.
+        chained = text.count("During handling of the above exception")
+        if text.count("Traceback") - chained > text.count(", in planted_error"):
             result.add(Disagreement("toy-failed", f"{log} has a traceback"))
     verdicts = sorted(folder.glob("runs/*/verdict.json"))
     statuses = [*check_summaries.EXIT_CODES.values(), *[130] * ending["interrupted"]]

@@ -129,8 +129,7 @@ def recovery(run: Run, step: ReportedStep) -> Bounds:
     if any(outage.overlaps(Span(heal.end, first)) for outage in outages(run, of_writes=True)):
         earliest.append(min(first, run.observed.end))
     least = quorum.least_counted(run, Span(heal.end, max(earliest, default=heal.end)))
-    later = [request for request in run.requests
-             if request.is_acknowledged and request.span.start > heal.end + TICK and run.has_reached_lab(request)]
+    later = [request for request in run.certain_acknowledgements if request.span.start > heal.end + TICK]
     ends = [next((request.span.end for request in later if request.writes), math.inf)]
     for member in step.members & run.truth.members(heal.end):
         # Its first read or its first write may count as its answer.

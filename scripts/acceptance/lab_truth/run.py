@@ -1,5 +1,8 @@
 """One run, as the lab reports it and as the toy logged it, on one clock."""
+import bisect
 import dataclasses
+import functools
+import itertools
 import json
 import pathlib
 
@@ -67,6 +70,9 @@ class Run:
         self.stalls = [Span(*stall) for stall in ending["stalls"]]
         self.lab_delays = [Span(self.time(event["time"] - event["length"]), self.time(event["time"]))
                            for event in events if event["event"] == "delay"]
+        # An assessment has thousands of delays, and asks for those of each request.
+        self.delays = sorted(self.stalls + self.lab_delays)
+        self.latest_ends = list(itertools.accumulate((delay.end for delay in self.delays), max))
         self.steps = [self.step(fault) for fault in self.verdict["faults"]]
         self.expectations: dict[str, Document] = {row["name"]: row for row in self.verdict["expectations"]}
         self.requests = self.load_requests()
@@ -97,7 +103,10 @@ class Run:
 
     def lateness(self, span: Span) -> float:
         """The time around a period in which the machine stalled, or the lab says that it was late."""
-        return span.widened(0.3).covered_by(self.stalls + self.lab_delays)
+        span = span.widened(0.3)
+        first = bisect.bisect_left(self.latest_ends, span.start)
+        last = bisect.bisect_right(self.delays, span.end, key=lambda delay: delay.start)
+        return span.covered_by(self.delays[first:last])
 
     def lateness_at_ends(self, span: Span, with_lab: bool = True) -> float:
         """A delay in the middle of a period does not change its measured length."""
@@ -109,6 +118,10 @@ class Run:
         """Whether the lab certainly got the answer before it gave up."""
         is_in_time = request.span.length + self.lateness(request.span) < request.timeout + 0.1
         return is_in_time and not (self.is_interrupted and request.span.end > self.load.end - 0.5)
+
+    @functools.cached_property
+    def certain_acknowledgements(self) -> list[Request]:
+        return [request for request in self.requests if request.is_acknowledged and self.has_reached_lab(request)]
 
     @property
     def sentences(self) -> str:

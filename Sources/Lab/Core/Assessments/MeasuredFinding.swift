@@ -204,7 +204,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             all.append(
                 Self(
                     .electionsWithoutFault,
-                    "The cluster held \(Figures.quantity(count, "election")) while no step was active or recovering."
+                    "The cluster held \(Figures.quantity(count, "election")) while no step on the cluster was active or recovering."
                 )
             )
         }
@@ -240,7 +240,7 @@ package struct MeasuredFinding: Sendable, Hashable {
                 ? ""
                 : " This machine was busy: the lab itself was late during \(unexplained.count == 1 ? "it" : "\(late) of them")."
             let text =
-                "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began while no step was active or recovering."
+                "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began while no step on the cluster was active or recovering."
                 + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest))."
             let sentences = text + course.otherSteps(during: longest) + doubt
             all.append(Self(.outagesWithoutFault, sentences))

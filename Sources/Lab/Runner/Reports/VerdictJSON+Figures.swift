@@ -132,8 +132,8 @@ extension VerdictJSON {
             ("oldLeader", .string(election.oldLeader)),
             ("newLeader", election.newLeader.map { .string($0) } ?? .null),
             ("term", .optional(election.term.flatMap(course.timeline.terms.termOrNumber))),
-            ("writeOutage", Self.gap(course.writes.longestOutage(during: election.time))),
-            ("readOutage", Self.gap(course.reads.longestOutage(during: election.time))),
+            ("writeOutage", Self.gap(course.writes.longestGap(during: election))),
+            ("readOutage", Self.gap(course.reads.longestGap(during: election))),
         ]
         fields += Self.range(of: election)
         if election.interimClaims > 0 {

@@ -110,6 +110,19 @@ import Verdicts
         )
     }
 
+    @Test(arguments: ["n3", "cache1"])
+    func `a member of a system has recovered only when it is ready, whoever answers`(
+        member: String
+    ) throws {
+        var run = TimedRun { _, _ in .write(term: 0) }
+        run.history.header = [.init("system", "toy")]
+        run.event("voters", [("members", "n1,n2,n3")], at: 0)
+        try run.fault("kill \(member)", [member], 2_000..<3_000)
+        let ready = try #require(run.history.events.firstIndex { $0["state"] == "ready" })
+        run.history.events[ready].time = 8_000 * TimedRun.millisecond
+        #expect(try self.results(run, "1s", "6s") == [.violated, .holds])
+    }
+
     @Test func `a run without a step has no recovery to check`() throws {
         #expect(try !TimedRun { _, _ in .write() }.result("recoveryWithin=1s").isApplicable)
     }

@@ -75,7 +75,10 @@ import Verdicts
                 at: delay.upperBound
             )
         }
-        #expect(try run.result("writeOutage.p50=1s").status == .inconclusive)
+        let result = try run.result("writeOutage.p50=1s")
+        #expect(
+            result.status == .inconclusive && result.sentence.contains("some samples may not count")
+        )
     }
 
     @Test func `a line that holds shows the time without requests before an outage`() throws {
@@ -131,6 +134,55 @@ import Verdicts
         run.leads("n2", 3, at: 5_000)
         #expect(run.course.elections.map(\.lengthText) == ["up to 3.00 s"])
         #expect(try run.result("newLeaderWithin=1500ms").status == .inconclusive)
+    }
+
+    @Test func `a leader that is named before its term may lead from then on`() throws {
+        var run = TimedRun { time, _ in
+            (2_000..<7_400).contains(time) ? .timeout : .write(term: time < 2_000 ? 2 : 3)
+        }
+        try run.fault("kill n1", ["n1"], 2_000..<12_000)
+        run.leads("", 2, at: 2_020)
+        run.leads("n3", 2, at: 5_900)
+        run.leads("n3", 3, at: 7_300)
+        #expect(run.course.elections.map(\.lengthText) == ["3.90 s to 5.30 s"])
+        let results = try ["3s", "4s", "6s"].map { try run.result("newLeaderWithin=\($0)").status }
+        #expect(results == [.violated, .inconclusive, .holds])
+    }
+
+    @Test(arguments: [(3, RunStatus.holds), (9, .inconclusive)])
+    func `a leader that returns in its old term and serves nothing may have been elected again`(
+        nextTerm: Int,
+        status: RunStatus
+    ) throws {
+        var run = TimedRun { time, _ in
+            (2_000..<6_000).contains(time)
+                ? .timeout : .write(term: time < 2_000 ? 2 : Int64(nextTerm))
+        }
+        for (member, time) in [("", 2_100), ("n1", 4_000), ("", 4_500)] as [(String, Int64)] {
+            run.leads(member, 2, at: time)
+        }
+        run.leads("n2", nextTerm, at: 5_900)
+        #expect(try run.result("elections=1").status == status)
+    }
+
+    @Test func `a failover below the floor has a figure in its row, and is in no list`() throws {
+        var run = TimedRun { time, _ in
+            (2_000..<2_060).contains(time) ? .error("busy") : .write(term: time < 2_000 ? 2 : 3)
+        }
+        try run.fault("kill n1", ["n1"], 2_000..<4_000)
+        run.leads("n2", 3, at: 2_070)
+        #expect(run.gaps.isEmpty && run.course.outages[0].writeOutage?.gap == 61 * Self.millisecond)
+    }
+
+    @Test func `an election with a long unknown start stays in the row of that start`() throws {
+        var run = TimedRun { time, _ in
+            (2_000..<9_000).contains(time) ? .error("busy") : .write(term: 0)
+        }
+        run.history.header = [.init("system", "toy")]
+        try run.fault("slow-cpu n1 50%", ["n1"], 1_900..<3_000)
+        try run.fault("slow-cpu n3 50%", ["n3"], 7_000..<8_000)
+        run.leads("n2", 3, at: 9_000)
+        #expect(run.course.elections.map(\.fault) == [0])
     }
 
     @Test func `a further service has elections of its own`() throws {

@@ -218,13 +218,13 @@ import Verdicts
         let terminal = report.terminalSections(isBrief: true).flatMap(\.terminalLines)
             .joined(separator: "\n")
         #expect(terminal.contains(/… with another\D*yes/), "\(terminal)")
-        #expect(terminal.contains(/… counted elsewhere\D*yes/), "\(terminal)")
+        #expect(terminal.contains(/… counts in another\D*yes/), "\(terminal)")
         let cells = report.outages.map { OutageWords(report: report).gap(in: .write, of: $0) }
         #expect(cells.map(\.first) == ["5.00 s", "3.00 s"])
-        #expect(cells.map(\.last) == ["with another fault", "counted elsewhere"])
+        #expect(cells.map(\.last) == ["with another fault", "counts in another row"])
         let markdown = report.text(as: .markdown)
         #expect(markdown.contains(/no writes for 5.00 s \(.*with another fault\)/))
-        #expect(markdown.contains(/no writes for 3.00 s \(.*counted elsewhere\)/))
+        #expect(markdown.contains(/no writes for 3.00 s \(.*counts in another row\)/))
         #expect(
             markdown.contains("followed pause n1. During it, pause n2 was active.")
         )
@@ -244,7 +244,7 @@ import Verdicts
 
     @Test(arguments: [
         (true, "also 5.00 s with 4.90 s without a quorum"),
-        (false, "also 5.00 s counted elsewhere"),
+        (false, "also 5.00 s counts in another row"),
     ])
     func `a row mentions an outage that is longer than its own`(
         isOwn: Bool,

@@ -39,6 +39,31 @@ import Testing
             .map(\.crash)
     }
 
+    @Test(arguments: [
+        (true, Int32(139), true), (true, 143, false), (true, 1, false), (false, 139, false),
+    ])
+    func `after the run, only a fatal end of a member that was told to stop is a crash`(
+        isToldToStop: Bool,
+        status: Int32,
+        isCrash: Bool
+    ) throws {
+        var lives = ProcessLives()
+        lives.take(MemberEvent(.started, member: "n1", pid: nil))
+        if isToldToStop { lives.take(inTeardown: MemberEvent(.stopping, member: "n1", pid: nil)) }
+        var exit = MemberEvent(.exited, member: "n1", pid: nil)
+        exit.exitStatus = status
+        lives.take(inTeardown: exit)
+        let shell = try Shell()
+        defer { withExtendedLifetime(shell) {} }
+        try shell.write("bye\n", to: "n1.log")
+        let crashes = lives.crashes(
+            of: "n1",
+            log: MemberOutput(path: shell.path("n1.log")),
+            origin: 0
+        )
+        #expect(crashes.count == (isCrash ? 1 : 0))
+    }
+
     @Test(arguments: [true, false])
     func `each crash has its own first line, also the one at shutdown`(_ hasOffsets: Bool) throws {
         let crashes = try self.crashes(

@@ -1,4 +1,5 @@
 import Faults
+import Histories
 import LabEvents
 import Simulator
 import Timelines
@@ -37,7 +38,8 @@ extension TruthComparison {
             }
             tally.recoveries += 1
             let least = self.earliestRecovery(after: heal, writeGaps: gaps) - heal.time
-            let most = self.latestRecovery(after: heal) - heal.time
+            let most =
+                max(self.latestRecovery(after: heal), self.readiness(after: heal)) - heal.time
             if recovery < least || recovery > most {
                 self.differences.append(
                     "\(name) took \(recovery.milliseconds),"
@@ -70,6 +72,18 @@ extension TruthComparison {
         let firstWrite = writes.first?.time.upperBound ?? self.result.time
         let proven = proofs.map(\.time.upperBound).reduce(firstWrite, max)
         return min(proven, self.canaryDeadline(after: heal) ?? .max)
+    }
+
+    /// A system has recovered only when the members that the heal started have also reported that they are ready.
+    private func readiness(after heal: Heal) -> Int64 {
+        guard !self.course.history.hasEtcdAPI else { return .min }
+        let changes = self.course.history.events(of: MemberStateEvent.self).filter {
+            $0.time > heal.time
+        }
+        let firsts = heal.touched.compactMap { member in
+            changes.first { $0.event.member == member && $0.event.state != .started }
+        }
+        return firsts.filter { $0.event.state == .ready }.map(\.time).max() ?? .min
     }
 
     /// The successful requests that were sent after a heal, in order of their ends.

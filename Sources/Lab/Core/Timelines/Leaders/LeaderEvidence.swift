@@ -15,4 +15,6 @@ struct Vacancy {
     var start: Int64
     /// The parts in which a member may have led, ascending.
     var claimed: [Range<Int64>] = []
+    /// The times before its end at which a poll first named a member that may have led.
+    var sightings: [Int64] = []
 }

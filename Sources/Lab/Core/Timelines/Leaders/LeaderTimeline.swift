@@ -18,11 +18,11 @@ package struct LeaderTimeline: Sendable {
     ) {
         let times = all.map { $0.start..<$0.election.time.upperBound }
         let unknown = zip(all, times).flatMap { vacancy, time in
-            // The evidence of the next leader comes up to two polls late.
-            let lateEvidence = (time.upperBound - Leaderships.resolution)..<time.upperBound
-            let polls = [
-                vacancy.start..<vacancy.election.time.lowerBound, lateEvidence.clamped(to: time),
-            ]
+            // The evidence of a leader comes up to two polls late.
+            let lags = (vacancy.sightings + [time.upperBound]).map {
+                ($0 - Leaderships.resolution..<$0).clamped(to: time)
+            }
+            let polls = [vacancy.start..<vacancy.election.time.lowerBound] + lags
             return polls.unknown(because: .resolution)
                 + vacancy.claimed.unknown(because: .possibleLeader)
         }

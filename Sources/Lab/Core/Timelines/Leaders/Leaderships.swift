@@ -41,6 +41,8 @@ package struct Leaderships: LeaderEvidence {
     private let followerPatience: Int64?
     /// The times in which the lab had asked for a transfer of the leadership.
     private let transfers: [Range<Int64>]
+    /// The polls' results as they were recorded, in order of time.
+    private let reports: [(time: Int64, event: LeaderEvent)]
     /// The requests that need a leader, in order of their calls.
     private let requests: [Operation]
     /// The acknowledged ones by the term of their response; an apiserver's responses have term 0.
@@ -57,6 +59,7 @@ package struct Leaderships: LeaderEvidence {
         self.states = states
         self.end = end
         self.members = history.members
+        self.reports = history.events(of: LeaderEvent.self).sorted { $0.time < $1.time }
         self.isOfExistingCluster = history.isOfExistingCluster
         self.followerPatience = RecordedSetup(of: history).electionTimeout.map { 2 * $0 }
         self.transfers = faults.filter(\.isLeaderTransfer).map { $0.window(until: end) }.merged
@@ -118,7 +121,8 @@ package struct Leaderships: LeaderEvidence {
                 && !self.timeline.dies(old.member, in: old.time.lowerBound..<time.upperBound + 1)
             let reusesTerm =
                 !isSameTerm && new?.epoch == old.epoch && 0 < lastTerm && lastTerm <= old.term
-            let election = Election(
+            let claimed = self.unconfirmedLeaders(in: time, after: old.member)
+            var election = Election(
                 oldLeader: old.member,
                 newLeader: new?.member,
                 term: new?.term,
@@ -128,13 +132,50 @@ package struct Leaderships: LeaderEvidence {
                 time: time,
                 error: Self.resolution
             )
+            election.interimClaims = claimed.count { $0.upperBound < time.upperBound }
+            if isSameTerm, self.mayBeReelected(at: index + 1) { election.interimClaims += 1 }
             // An exit, a freeze or a cut dates the loss exactly, and a poll does not.
             let isPolled = self.states.state(at: time.lowerBound).cluster.reachesMajority(
                 old.member
             )
             let earliest = time.lowerBound - (isPolled ? LeaderTracker.pollInterval : 0)
-            return Vacancy(election: election, start: max(old.time.lowerBound, earliest))
+            return Vacancy(
+                election: election,
+                start: max(old.time.lowerBound, earliest),
+                claimed: claimed,
+                sightings: claimed.map(\.lowerBound)
+            )
         }
+    }
+
+    /// The parts of a vacancy in which the members named a leader, but not yet its term.
+    ///
+    /// etcd reports the term of its last applied entry, which is two syncs late on a slow disk. The old
+    /// leader's name may only be outdated, so it counts only if its higher term follows.
+    private func unconfirmedLeaders(in time: Range<Int64>, after old: String) -> [Range<Int64>] {
+        let first = self.reports.countInFront { $0.time <= time.lowerBound }
+        let within = self.reports.indices[first...].prefix {
+            self.reports[$0].time < time.upperBound
+        }
+        return within.compactMap { index -> Range<Int64>? in
+            let (start, report) = self.reports[index]
+            let next = self.reports[(index + 1)...].first
+            let isConfirmed =
+                next.map { $0.event.member == report.member && $0.event.term > report.term }
+                ?? false
+            guard !report.member.isEmpty, report.member != old || isConfirmed else { return nil }
+            return start..<min(next?.time ?? .max, time.upperBound)
+        }.merged
+    }
+
+    /// Whether a leader that seems to return in its term served nothing in it, and a later term leaves room for another.
+    private func mayBeReelected(at index: Int) -> Bool {
+        let span = self.spans[index]
+        let served = self.served[Term(epoch: span.epoch, number: span.term), default: []]
+        guard served.last?.call ?? .min < span.time.lowerBound,
+            let next = self.spans[index...].first(where: { $0.term != span.term })
+        else { return false }
+        return next.epoch == span.epoch && next.term > span.term &+ 1
     }
 
     /// The first evidence of a leader: a poll, or an earlier response in its term.

@@ -15,6 +15,9 @@ package struct Acknowledgements: Sendable {
     package internal(set) var ordinaryGaps: [Outage] = []
     /// The upper bound of the gaps that are no outage; nil without a request.
     package private(set) var resolution: Int64?
+    /// The times in which any request was open.
+    private let tried: [Range<Int64>]
+    private let excluded: [Range<Int64>]
 
     init(of wanted: OperationClass, in requests: LoadRequests, _ circumstances: Circumstances) {
         let search = OutageSearch(for: wanted, in: requests, majority: circumstances.majority)
@@ -38,6 +41,8 @@ package struct Acknowledgements: Sendable {
         self.moments = search.moments
         self.load = search.load
         self.floor = search.floor
+        self.tried = search.tried
+        self.excluded = circumstances.majority.gaps
         self.timeline = circumstances.timeline(
             notServed: times,
             unknown: gaps.flatMap(\.unknown),
@@ -65,6 +70,31 @@ package struct Acknowledgements: Sendable {
     /// The longest outage that overlaps a period; empty if there is none, and nil without load.
     package func longestOutage(during time: Range<Int64>) -> Outage? {
         self.outages.overlapping(time).longest ?? self.noOutage(during: time)
+    }
+
+    /// The longest outage that overlaps an election, or else the longest gap below the floor.
+    ///
+    /// A fast store has no outage above the floor, and its failover still has a figure.
+    package func longestGap(during election: Election) -> Outage? {
+        if let outage = self.outages.overlapping(election.time).longest { return outage }
+        let first = max(1, self.moments.countInFront { $0 <= election.time.lowerBound })
+        let ends = self.moments.indices.dropFirst(first).prefix {
+            self.moments[$0 - 1] <= election.time.upperBound
+        }
+        let waits = ends.compactMap { index -> Range<Int64>? in
+            let gap = self.moments[index - 1]..<self.moments[index]
+            return self.tried.parts(of: gap).first.map { $0.lowerBound..<gap.upperBound }
+        }
+        guard let time = waits.max(by: { $0.count < $1.count }) else {
+            return self.noOutage(during: election.time)
+        }
+        let timeline = Timeline(
+            time,
+            notServed: [time],
+            excluded: self.excluded,
+            unknown: [UnknownTime(time, .resolution)]
+        )
+        return Outage(time: time, timeline: timeline, fault: election.fault)
     }
 
     /// An empty outage, or nil if the period lies outside the load.

@@ -45,7 +45,7 @@ package struct FaultOutage: Sendable, Hashable {
     package var sharedElection: Election?
     /// Its longest election, or else the longest time without a leader after which the same one returned.
     package var vacancy: Election?
-    /// The longest write outage that counts in this row; empty if there is none, and nil without load.
+    /// The longest write outage of this row, or else the gap of its election; empty without either, and nil without load.
     package var writeOutage: Outage?
     /// The same for linearizable reads.
     package var readOutage: Outage?

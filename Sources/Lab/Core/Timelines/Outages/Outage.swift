@@ -10,7 +10,7 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var isClosed = true
     package var isOver = true
     package var fault: Int?
-    /// The positions of the other steps that were active during it.
+    /// The positions of the other steps that were active during it, ascending.
     package var otherFaults: [Int] = []
 
     /// The length of the whole gap, in nanoseconds.
@@ -23,6 +23,11 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var lowerEnd: Int64? {
         let known = self.knownLength
         return known < self.length ? known : nil
+    }
+
+    /// Whether the step at a position is one of `otherFaults`.
+    func overlaps(step position: Int) -> Bool {
+        self.otherFaults[self.otherFaults.countInFront { $0 < position }...].first == position
     }
 
     /// The figure of a period with requests and no outage.

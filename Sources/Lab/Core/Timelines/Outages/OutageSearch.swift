@@ -49,7 +49,7 @@ struct OutageSearch {
 
     private let routes: [Int16: Route]
     /// The times in which any attempt was open.
-    private let tried: [Range<Int64>]
+    let tried: [Range<Int64>]
     /// The times in which the lab kept all attempts from a member.
     private let clientStarts: [Range<Int64>]
     private let timeout: Int64

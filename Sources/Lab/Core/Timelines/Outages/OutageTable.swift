@@ -13,6 +13,8 @@ struct OutageTable {
     private let elections: [Int?: [Election]]
     private let writes: [Int?: [Outage]]
     private let reads: [Int?: [Outage]]
+    /// The outages of writes and of reads as other rows show them, in order of time.
+    private let shared: (writes: [Outage], reads: [Outage])
     /// The workload's operations that were not acknowledged, in order of their calls.
     private let unacknowledged: [Operation]
 
@@ -26,6 +28,13 @@ struct OutageTable {
         self.elections = Dictionary(grouping: course.vacancies, by: \.fault)
         self.writes = Dictionary(grouping: course.writes.outages, by: \.fault)
         self.reads = Dictionary(grouping: course.reads.outages, by: \.fault)
+        // Thousands of rows can share one outage, and none shows the lab's thousands of delays in it.
+        func shown(_ outage: Outage) -> Outage {
+            var outage = outage
+            outage.timeline = outage.timeline.keeping { $0.mayHaveServed || $0 == .clientStart }
+            return outage
+        }
+        self.shared = (course.writes.outages.map(shown), course.reads.outages.map(shown))
         self.unacknowledged = course.history.operations.filter {
             $0.outcome != .ok && !$0.isCanary && !course.history.isInterimRead($0)
         }
@@ -88,15 +97,22 @@ struct OutageTable {
 
     private func addOutages(to row: inout FaultOutage) {
         let (course, position, window) = (self.course, row.fault, row.window)
-        func overlapping(in answers: Acknowledgements) -> Outage? {
+        func overlapping(in outages: [Outage]) -> Outage? {
             let time = course.steps.effects[position]
-            return answers.outages.overlapping(time).filter { $0.otherFaults.contains(position) }
+            return outages.overlapping(time).filter { $0.overlaps(step: position) }
                 .map { $0.suffix(from: time.lowerBound) }.max { $0.gap < $1.gap }
         }
-        row.writeOutage = self.writes[position]?.longest ?? course.writes.noOutage(during: window)
-        row.readOutage = self.reads[position]?.longest ?? course.reads.noOutage(during: window)
-        row.overlappingWriteOutage = overlapping(in: course.writes)
-        row.overlappingReadOutage = overlapping(in: course.reads)
+        let vacancy = row.vacancy
+        func ordinaryGap(in answers: Acknowledgements) -> Outage? {
+            guard let vacancy, answers.outages.overlapping(vacancy.time).isEmpty else {
+                return answers.noOutage(during: window)
+            }
+            return answers.longestGap(during: vacancy)
+        }
+        row.writeOutage = self.writes[position]?.longest ?? ordinaryGap(in: course.writes)
+        row.readOutage = self.reads[position]?.longest ?? ordinaryGap(in: course.reads)
+        row.overlappingWriteOutage = overlapping(in: self.shared.writes)
+        row.overlappingReadOutage = overlapping(in: self.shared.reads)
         // No history shows how long the cluster would have taken without the restore.
         let own = [row.writeOutage, row.readOutage].compactMap(\.self).filter { $0.gap > 0 }
         let last = [course.writes, course.reads].compactMap { $0.outages.overlapping(window).last }

@@ -1,4 +1,4 @@
-/// The time from the end of a step until writes are acknowledged and each voter that it hit has answered.
+/// The time from the end of a step until writes are acknowledged and each member that it hit is back.
 package struct Recovery: Interruption, Sendable, Hashable {
     /// If its end was not seen, it lasts until the last sign that the cluster had not recovered.
     package var time: Range<Int64>

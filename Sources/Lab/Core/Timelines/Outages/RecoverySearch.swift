@@ -25,6 +25,7 @@ struct RecoverySearch {
     private let circumstances: Circumstances
     private let setup: RecordedSetup
     private let isLoadOnAPI: Bool
+    private let hasEtcdAPI: Bool
     private let removals: [EndpointRemoval]
     /// See `History.delayedResponses`.
     private let delayedResponses: Set<Int64>
@@ -48,6 +49,7 @@ struct RecoverySearch {
         self.writes = writes
         self.circumstances = circumstances
         self.setup = setup
+        self.hasEtcdAPI = history.hasEtcdAPI
         self.isLoadOnAPI = load.goes(toAnyOf: setup.apiRoutes)
         self.removals = EndpointRemoval.all(in: history)
         self.delayedResponses = history.delayedResponses
@@ -116,6 +118,9 @@ struct RecoverySearch {
         let returns =
             [self.returnOfWrites(during: untilNextStep)]
             + members.map { self.return(of: $0, during: untilNextStep) }
+            + fault.hit.filter { !self.hasEtcdAPI || !members.contains($0) }.compactMap {
+                self.returnOfProcess(of: $0, at: healed)
+            }
             + self.returnsOfDependents(after: position, during: untilNextStep)
         let earliest = returns.map(\.earliest).reduce(healed, max)
         let time = healed..<returns.compactMap(\.seen).reduce(earliest, max)
@@ -125,6 +130,7 @@ struct RecoverySearch {
         let own = whole.clamped(to: untilNextStep)
         let setbacks = self.states.periods(within: time.clamped(to: own)) { state in
             members.contains(where: state.planned.keepsOutOfService)
+                || fault.hit.contains(where: state.planned.down.contains)
         }
         let unseen = earliest..<whole.upperBound
         let unknown =
@@ -207,6 +213,21 @@ struct RecoverySearch {
             earliest: max(time.lowerBound, lastFailure, waited ?? .min),
             seen: answer?.upperBound
         )
+    }
+
+    /// The time at which a member that was down or starting at the heal was ready; nil if it was neither.
+    ///
+    /// No answer proves that if the member gets no requests, or its client follows the leader.
+    private func returnOfProcess(of member: String, at healed: Int64) -> Return? {
+        let spans = self.timeline.spans(of: member)
+        let first = spans.countInFront { $0.time.upperBound <= healed }
+        let absence = spans[first...].prefix { $0.state == .down || $0.state == .starting }
+        guard let last = absence.last, spans[first].time.contains(healed) else { return nil }
+        let end = last.time.upperBound
+        guard absence.endIndex < spans.count else {
+            return Return(earliest: max(healed, min(end, self.writes.load.upperBound)))
+        }
+        return Return(earliest: max(healed, end - RoleTracker.pollInterval), seen: end)
     }
 
     /// A step on a member also takes out the apiservers that depend on it.

@@ -6,6 +6,9 @@ import LabEvents
 ///
 /// That names no cause, which no history shows.
 struct StepRows {
+    /// The longest time after an election's start in which a step can begin, and still count as active then.
+    private static let lossDoubtMax: Int64 = 1_000_000_000
+
     /// The steps that had an effect, until it ended.
     let active: ActiveSteps
     /// The steps until their members had also recovered and caught up.
@@ -55,8 +58,8 @@ struct StepRows {
             let loss = election.time.lowerBound
             let isDated = !states.state(at: loss).cluster.reachesMajority(election.oldLeader)
             let unknown = election.unknown.first { $0.lowerBound == loss }?.upperBound ?? loss
-            let latest =
-                isDated ? loss : min(election.time.upperBound, max(unknown, loss + election.error))
+            let doubt = min(max(unknown - loss, election.error), Self.lossDoubtMax)
+            let latest = isDated ? loss : min(election.time.upperBound, loss + doubt)
             leader.vacancies[index].fault = self.recovering.last(during: loss...latest)
         }
     }

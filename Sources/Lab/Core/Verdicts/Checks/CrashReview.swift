@@ -141,6 +141,8 @@ struct CrashReview {
         let cause =
             if own.last?.fault.has(.cutsPower) ?? false {
                 " after a power loss, which a store must survive"
+            } else if active.isEmpty, crash.sent?.asksToStop(at: time) ?? false {
+                " after it was told to stop"
             } else if active.isEmpty {
                 " while no fault was active on it"
             } else {

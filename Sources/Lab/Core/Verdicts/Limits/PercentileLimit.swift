@@ -66,6 +66,7 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
         var least: [(time: Int64, isOptional: Bool)] = []
         var most: [(time: Int64, isOptional: Bool)] = []
         var widest: [Bounds] = []
+        var hasDoubtfulSample = false
         for sample in samples {
             let bounds = figure(sample)
             let longest = bounds.most ?? .max
@@ -77,6 +78,7 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             let mayBeNone = sample.figure.least == 0 && !isCertainEvent
             most.append((longest, isOptional || mayBeNone))
             widest.append(bounds)
+            hasDoubtfulSample = hasDoubtfulSample || mayBeNone
             // Each claim in between may have divided it: into very short parts, or into equal ones.
             for parts in stride(from: Int64(2), through: Int64(sample.hiddenElections) + 1, by: 1) {
                 least.append((0, isOptional))
@@ -86,11 +88,13 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
         let (lower, upper) = (self.highestPercentile(of: least), self.highestPercentile(of: most))
         // The samples that may lie between the two are those that make them differ.
         let between = widest.filter { $0.least < upper && $0.most ?? .max > lower }
-        return Bounds(
-            least: lower,
-            most: upper == .max ? nil : upper,
-            reasons: between.maximum.reasons
-        )
+        var reasons = between.maximum.reasons
+        if hasDoubtfulSample {
+            reasons =
+                ["some samples may not count"]
+                + reasons.filter { $0 != UnknownReason.resolution.clause }
+        }
+        return Bounds(least: lower, most: upper == .max ? nil : upper, reasons: reasons)
     }
 
     /// The highest percentile of the required times and any choice of the optional ones; 0 without any.

@@ -96,7 +96,7 @@ package struct TimeLimit: Checker {
         return "The \(noun) at \(course.clock.moment(event.time.lowerBound)) lasted"
             + " \(event.isClosed ? "" : "over ")\(Self.rounded(whole))\(parts.joined())."
             + " The limit is \(SpanText.print(self.limit))."
-            + " \(step ?? "No step was active or recovering at its start.")"
+            + " \(step ?? "No step on the cluster was active or recovering at its start.")"
     }
 
     static func rounded(_ nanoseconds: Int64) -> String {

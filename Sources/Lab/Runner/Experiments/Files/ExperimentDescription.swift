@@ -617,7 +617,7 @@ package enum ExperimentDescription {
         keys.add(
             "recoveryWithin",
             .duration,
-            "The maximum time from the end of a step until writes are acknowledged and each voter that it hit has answered.",
+            "The maximum time from the end of a step until writes are acknowledged and each member that it hit is back.",
             check: { $0.recoveryWithin = $1.length(of: "limit", &$2) },
             write: { $0.recoveryWithin.map(JSONText.span) }
         )

@@ -204,7 +204,7 @@ struct EventTable {
                 "no \(name) for \(outage.isClosed ? "" : "over ")\(SpanText.rounded(outage.gap))\(cause)\(share)"
         }
         if !self.report.judgement.course.writes.outages.overlapping(row.window).isEmpty {
-            return "an outage that is counted elsewhere" + share
+            return "an outage that counts in another row" + share
         }
         return (row.writeOutage ?? row.readOutage == nil ? "not measured" : "no outage") + share
     }

@@ -8,14 +8,14 @@ import Verdicts
 extension OutageWords {
     static let kinds = [OperationClass.write, .read]
     static let withAnotherFault = "with another fault"
-    private static let countedElsewhere = "counted elsewhere"
+    private static let inAnotherRow = "counts in another row"
 
     func overlapNotes(of kind: OperationClass, in row: FaultOutage) -> [String] {
         let longer = self.longerOutage(of: kind, in: row).map { outage in
             let reason =
                 outage.fault == row.fault
                 ? "with \(SpanText.rounded(outage.withoutQuorum)) without a quorum"
-                : Self.countedElsewhere
+                : Self.inAnotherRow
             return "also \(self.length(outage)) \(reason)"
         }
         return [Self.mark(of: kind, in: row), longer].compactMap(\.self)
@@ -53,7 +53,7 @@ extension OutageWords {
     private static func mark(of kind: OperationClass, in row: FaultOutage) -> String? {
         let figures = row.figures(of: kind)
         guard let outage = figures.downtime ?? figures.outage, outage.gap > 0 else { return nil }
-        guard outage.fault == row.fault else { return Self.countedElsewhere }
+        guard outage.fault == row.fault else { return Self.inAnotherRow }
         return outage.otherFaults.isEmpty ? nil : Self.withAnotherFault
     }
 }

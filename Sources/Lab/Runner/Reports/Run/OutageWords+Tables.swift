@@ -64,7 +64,7 @@ extension OutageWords {
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
                 + "acknowledged. Each outage and election counts in the row of the last step begun that was active "
                 + "or recovering at its start, which need not be its cause. A row shows its longest, and the part "
-                + "of an outage that is counted elsewhere and overlaps it. "
+                + "of an outage that counts in another row and overlaps it. "
                 + restore + uncounted + "Recovery is the time from the end of the fault "
                 + "until writes are acknowledged and \(answerer) has answered a request."
                 + (hasCatchUps ? catchUp : ""),

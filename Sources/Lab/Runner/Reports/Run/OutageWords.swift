@@ -10,7 +10,7 @@ package struct OutageWords {
     /// Follows the length of an outage that outlasted the load.
     static let openMark = ", end not seen"
     /// Stands for an election or an outage during a fault that counts elsewhere.
-    private static let otherRow = "not in this row"
+    private static let otherRow = "in another row"
 
     let report: RunReport
 

@@ -33,7 +33,7 @@ extension RunReport {
             }
             return [self.start(of: election.time), election.oldLeader, leader ?? "none observed"]
                 + [course.writes, course.reads].map {
-                    OutageWords.parts(of: $0.longestOutage(during: election.time)).joined(
+                    OutageWords.parts(of: $0.longestGap(during: election)).joined(
                         separator: "; "
                     )
                 }
@@ -42,7 +42,7 @@ extension RunReport {
             "elections",
             self.faults.isEmpty ? "Elections" : "Other elections",
             lead:
-                "No step was active or recovering at the start of these elections. Each is timed from the end of the old leader's service.",
+                "No step on the cluster was active or recovering at the start of these elections. Each is timed from the end of the old leader's service.",
             .table(
                 Table(
                     ["Time", "Old leader", "New leader", "Write outage", "Read outage"],
@@ -71,7 +71,7 @@ extension RunReport {
             "other-outages",
             "Other outages",
             lead:
-                "No step was active or recovering at the start of these outages, and no election overlaps them. The longest is first.",
+                "No step on the cluster was active or recovering at the start of these outages, and no election overlaps them. The longest is first.",
             .table(Table(["Other outage", "Length"], texts: rows))
         )
     }

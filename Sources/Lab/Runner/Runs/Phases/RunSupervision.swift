@@ -59,28 +59,39 @@ package final class RunSupervision: Sendable {
         _ body: (RunSupervision) async throws -> Void
     ) async throws {
         let directory = ClusterDirectory(path: session.directory.path)
-        var events: RunEvents?
+        let isInstalled = cluster.isInstalled ?? false
+        let supervision: RunSupervision
         do {
-            try await RunSession.doing {
-                let supervision = try await RunSupervision(session, of: cluster, in: directory)
-                events = supervision.events
-                defer { supervision.end() }
-                do { try await supervision.awaitCluster(cluster) } catch let error as ControlError {
-                    // An assessment can still give the advice that follows from the configuration.
-                    guard error.exitCode == 3, !session.script.assessed.isEmpty, !Task.isCancelled
-                    else { throw error }
-                    return session.doubt(.noRecovery, "The cluster did not start: \(error).")
-                }
-                try await supervision.enforcingContainers { try await body(supervision) }
-            } cleanUp: {
-                await supervisor.end(isOrderly: $0 || cluster.isInstalled == true)
-            }
+            supervision = try await RunSupervision(session, of: cluster, in: directory)
         } catch {
-            // A panic may be the reason why the user has interrupted the run.
-            await events?.recordLogs(in: directory.logsPath)
+            await Task { await supervisor.end(isOrderly: isInstalled) }.value
             throw error
         }
-        await events?.recordLogs(in: directory.logsPath)
+        try await RunSession.doing {
+            do { try await supervision.awaitCluster(cluster) } catch let error as ControlError {
+                // An assessment can still give the advice that follows from the configuration.
+                guard error.exitCode == 3, !session.script.assessed.isEmpty, !Task.isCancelled
+                else { throw error }
+                return session.doubt(.noRecovery, "The cluster did not start: \(error).")
+            }
+            try await supervision.enforcingContainers { try await body(supervision) }
+        } cleanUp: { succeeded in
+            await supervision.tearDown(supervisor, isOrderly: succeeded || isInstalled)
+            // A panic may also be the reason why the user has interrupted the run.
+            await supervision.events.recordLogs(in: directory.logsPath)
+        }
+    }
+
+    /// Ends the supervisor, and follows the exits of its members until its stream of events ends.
+    private func tearDown(_ supervisor: SupervisorProcess, isOrderly: Bool) async {
+        await self.events.beginTeardown()
+        await supervisor.end(isOrderly: isOrderly)
+        let deadline = Task {
+            try? await Task.sleep(for: .seconds(2))
+            self.end()
+        }
+        await self.following.value
+        deadline.cancel()
     }
 
     private func awaitCluster(_ cluster: ResolvedCluster) async throws {

@@ -11,6 +11,8 @@ package struct ProcessLives {
         var request: MemberEvent?
         var kill: MemberEvent?
         var exit: MemberEvent?
+        /// Whether it was stopped with the whole cluster, after the run.
+        var isInTeardown = false
 
         /// The facts of its exit, on the clock that starts at `origin`.
         func crash(at exit: MemberEvent, origin: Int64) -> MemberCrash {
@@ -47,6 +49,18 @@ package struct ProcessLives {
         default: break
         }
         self.lives[event.member, default: []].append(life)
+    }
+
+    /// Takes an event of the cluster's shutdown after the run.
+    ///
+    /// Members then lose each other, so only a panic or a signal after the request to stop is a crash.
+    package mutating func take(inTeardown event: MemberEvent) {
+        guard let life = self.lives[event.member]?.last, life.exit == nil,
+            event.kind == .stopping || event.kind == .exited && life.isInTeardown
+        else { return }
+        self.take(event)
+        let last = self.lives[event.member, default: []].count - 1
+        self.lives[event.member]?[last].isInTeardown = true
     }
 
     /// Who ended a member's last process or told it to stop; nil if it ended by itself.
@@ -90,7 +104,8 @@ package struct ProcessLives {
             } else if crash.failedStatus != nil {
                 rest.describeNext(&crash, isLast: index == lives.count - 1)
             }
-            if crash.failedStatus != nil || crash.isPanic || crash.endsWithTrace {
+            let isFatal = crash.isPanic || crash.failedStatus != nil && crash.endingSignal != nil
+            if isFatal || !life.isInTeardown && (crash.failedStatus != nil || crash.endsWithTrace) {
                 crashes.append((exit.time - origin, crash))
             }
         }

@@ -19,6 +19,8 @@ actor RunEvents {
     /// The lost connections to hosts, which several members may share.
     private var losses: Set<String> = []
     private var lives = ProcessLives()
+    /// Whether the run is over, and its cluster is being shut down.
+    private var isTearingDown = false
     private var recorded: [Int: FaultRecord] = [:]
 
     init(_ session: RunSession, roster: RunRoster) {
@@ -39,17 +41,26 @@ actor RunEvents {
         do {
             for try await event in client.events() { self.take(event) }
         } catch {
-            guard !Task.isCancelled else { return }
+            guard !Task.isCancelled, !self.isTearingDown else { return }
             self.recorder.note("the supervisor's event stream ended: \(error)")
         }
-        guard (try? await client.status()) == nil, !Task.isCancelled else { return }
+        guard !self.isTearingDown, (try? await client.status()) == nil, !Task.isCancelled else {
+            return
+        }
         if !mayEnd {
             self.recorder.doubt(.labFailure, "The cluster's supervisor ended during the run.")
         }
         self.board.loseSupervisor()
     }
 
+    /// From now on it records nothing, and only follows the members' exits for their crashes.
+    func beginTeardown() { self.isTearingDown = true }
+
     private func take(_ event: SupervisorEvent) {
+        if self.isTearingDown {
+            if case .member(let event) = event { self.lives.take(inTeardown: event) }
+            return
+        }
         switch event {
         case .member(let event): self.take(event)
         case .service(let event)

@@ -13,7 +13,10 @@ package struct LogLines {
 
     /// Describes a crash by the output of its process.
     package func describe(_ crash: inout MemberCrash) {
-        let report = CrashReport(endOf: self.lines, status: crash.exitStatus)
+        // A process can panic at its start, before the run follows its exits.
+        let isExitUnseen = crash.exitStatus == nil && crash.signal == nil
+        let status = isExitUnseen ? CrashReport.goStatus : crash.exitStatus
+        let report = CrashReport(endOf: self.lines, status: status)
         // A process that did not fail may have logged a trace and gone on.
         let counts = crash.failedStatus != nil || report?.isAlwaysFatal ?? false
         crash.endsWithTrace = report != nil && !counts
@@ -46,7 +49,7 @@ package struct LogLines {
         func first(with words: String...) -> Int? {
             recent.firstIndex { line in words.contains(where: line.lowercased().contains) }
         }
-        let fatal = report?.cause ?? first(with: "fatal", " c | ")
+        let fatal = report?.cause ?? first(with: "fatal", " c | ", "crashed by signal")
         let error = fatal ?? first(with: "error")
         let end = self.lines.suffix(Self.quotedMax)
         if let error, error < end.startIndex {

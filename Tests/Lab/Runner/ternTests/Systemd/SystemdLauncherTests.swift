@@ -42,16 +42,17 @@ import Testing
         )
     }
 
-    @Test func `members that a signal from outside has stopped are no quorum`() async throws {
+    @Test func `the outage counts while a signal from outside has stopped the quorum`() async throws
+    {
         try await TestBed.system.run(
             #"""
             printf '%s\n' 'apiVersion: tern/v1' 'kind: Experiment' 'cluster: three' 'rate: 20' 'duration: 12s' \
-                'canary: false' 'expectations: {writeOutage: 5s}' >idle.yaml
+                'canary: false' 'expectations: {writeOutage: 1s}' >idle.yaml
             (await grep -qs '"name":"load"' run/history.jsonl
                 pids=$(grep '"state":"ready"' run/history.jsonl | grep -o '"pid":[0-9]*' | cut -d: -f2 | head -2)
                 sleep 1; kill -STOP $pids; sleep 6; kill -CONT $pids) &
-            exits 0 run idle.yaml --launcher systemd --store tern --out run
-            shows 'without a quorum'
+            exits 1 run idle.yaml --launcher systemd --store tern --out run
+            shows 'A write outage exceeded'
             [ "$(grep '"state":"paused"' run/history.jsonl | grep -c '"external"')" = 2 ]
             """#
         )
