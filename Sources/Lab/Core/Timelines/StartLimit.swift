@@ -25,7 +25,8 @@ package struct StartLimit: Sendable {
                 guard step.resolved.contains(event.member), step.requestedStart <= time,
                     time <= step.end ?? .max
                 else { return false }
-                return step.fault.has(.restartsMembers) || step.fault.process?.effect == .restart
+                return step.fault.has(.restartsMembers)
+                    || step.fault.process != nil && step.fault.isInstant
                     || step.fault.keepsDown && step.requestedEnd ?? .max < lastHeal
             }
             let isPlanned = isStartedByStep || faults.haveDamaged(event.member, at: time)

@@ -103,8 +103,10 @@ extension ResolvedCluster {
 
     /// The defaults are recorded too, so that a later release judges the run alike.
     private var exitFields: [LabEvent.Field] {
-        let hasDependencies = self.profile != nil && !self.dependencyNames.isEmpty
-        let store = self.profile?.exits ?? .store(hasDependencies: hasDependencies)
+        let ofProfile = self.profile.map {
+            $0.exits ?? .store(hasDependencies: !self.dependencyNames.isEmpty)
+        }
+        let store = ofProfile ?? .store(hasDependencies: false)
         return (self.storeMembers.isEmpty ? [] : [store.field(forService: nil)])
             + self.serviceGroups.map { ($0.exits ?? .system).field(forService: $0.service.name) }
     }
