@@ -92,7 +92,8 @@ import Verdicts
         var run = TimedRun { time, _ in .write(term: 2 + max(0, min(3, (time - 8_900) / 100))) }
         run.leads("n2", 5, at: 9_300)
         #expect(try run.result("elections=1").status == .inconclusive)
-        #expect(try run.result("elections=3").status == .holds)
+        let result = try run.result("elections=3")
+        #expect(result.status == .holds && result.observed.description == "1 to 3")
     }
 
     @Test(arguments: [10_990, 11_040] as [Int64])

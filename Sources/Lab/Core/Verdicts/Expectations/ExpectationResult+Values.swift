@@ -42,6 +42,7 @@ extension ExpectationResult {
         /// The awaited event did not come.
         case never
         case count(Int)
+        case countRange(from: Int, to: Int)
         case exitStatus(Int)
         case lostWrites(LostWriteCount)
         case restarts(Int)
@@ -83,7 +84,8 @@ extension ExpectationResult {
 
         var isFigure: Bool {
             switch self {
-            case .count, .lostWrites, .exitStatus, .restarts, .time, .preciseTime, .timeRange,
+            case .count, .countRange, .lostWrites, .exitStatus, .restarts, .time, .preciseTime,
+                .timeRange,
                 .share, .elements, .isolation:
                 true
             case .yes, .no, .undecided, .unknown, .nothing, .below, .never, .remark: false
@@ -99,6 +101,7 @@ extension ExpectationResult {
             case .nothing, .below: "none"
             case .never: "never"
             case .count(let number), .exitStatus(let number): "\(number)"
+            case .countRange(let least, let most): "\(least) to \(most)"
             case .lostWrites(let count): "\(count.workload > 0 ? count.workload : count.canary)"
             case .restarts(let count): Figures.quantity(count, "restart")
             case .time(let time, let isLowerBound):

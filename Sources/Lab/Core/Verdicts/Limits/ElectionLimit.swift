@@ -44,14 +44,15 @@ struct ElectionLimit: Checker {
             "\($0.newLeader ?? "") at \(course.clock.moment($0.time.upperBound))"
         }
         let more = won.count > listed.count ? ", and others" : ""
+        let most = max(terms, elections.count + claims)
         return Figure(
             noun: "The number of elections",
             bounds: Bounds(
                 least: Int64(proved),
-                most: Int64(max(terms, elections.count + claims)),
+                most: Int64(most),
                 reasons: reasons
             ),
-            observed: .count(won.count),
+            observed: most > won.count ? .countRange(from: won.count, to: most) : .count(won.count),
             evidence: [Evidence(won.count + 1, "leader")],
             excess: (
                 "The cluster held too many elections.",
