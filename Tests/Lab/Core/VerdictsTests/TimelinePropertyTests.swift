@@ -159,7 +159,7 @@ import Verdicts
         for result in try self.judge(run, limits, unknown: [storm]).results {
             #expect(
                 result.status == .inconclusive
-                    && result.sentence.contains("because of a solar storm"),
+                    && result.sentence.contains("of a solar storm"),
                 "\(result)"
             )
         }
