@@ -77,6 +77,9 @@ package struct Acknowledgements: Sendable {
     /// A fast store has no outage above the floor, and its failover still has a figure.
     package func longestGap(during election: Election) -> Outage? {
         if let outage = self.outages.overlapping(election.time).longest { return outage }
+        guard self.moments.last ?? .min >= election.time.upperBound else {
+            return self.noOutage(during: election.time)
+        }
         let first = max(1, self.moments.countInFront { $0 <= election.time.lowerBound })
         let ends = self.moments.indices.dropFirst(first).prefix {
             self.moments[$0 - 1] <= election.time.upperBound
