@@ -84,18 +84,26 @@ package struct RunCourse: Sendable {
         )
         let requests = LoadRequests(of: history, timeline, until: duration)
         let search = OutageSearch(for: .write, in: requests, majority: majority)
-        var writes = Acknowledgements(search, of: .write, in: requests, circumstances)
-        var reads = Acknowledgements(of: .read, in: requests, circumstances)
         let evidence: any LeaderEvidence =
             if history.hasEtcdAPI {
                 Leaderships(of: history, timeline, states, faults: faults, until: duration)
             } else {
                 RoleClaims(timeline, states, requests: requests, writes: search, until: duration)
             }
+        let vacancies = evidence.vacancies
+        let leaderless = vacancies.map(\.election.time)
+        var writes = Acknowledgements(
+            search,
+            of: .write,
+            in: requests,
+            circumstances,
+            leaderless: leaderless
+        )
+        var reads = Acknowledgements(of: .read, in: requests, circumstances, leaderless: leaderless)
         let loadStart = min(timeline.start(of: .load) ?? .min, faults.first?.requestedStart ?? .max)
         let load = min(loadStart, timeline.loadEnd)..<timeline.loadEnd
         var leader = LeaderTimeline(
-            evidence.vacancies,
+            vacancies,
             circumstances,
             load: load,
             unserved: writes.outages.filter { !$0.isClosed },

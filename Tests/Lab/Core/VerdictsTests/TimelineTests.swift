@@ -185,6 +185,19 @@ import Verdicts
         #expect(run.course.elections.map(\.fault) == [0])
     }
 
+    @Test
+    func `a gap without a leader is an outage, although the member that ends it was not asked`()
+        throws
+    {
+        var run = TimedRun { time, member in
+            if (2_000..<3_000).contains(time) { return member == 1 ? .timeout : .unsent }
+            return time >= 3_000 && member == 1 ? .unsent : .write(term: time < 2_000 ? 2 : 3)
+        }
+        try run.fault("pause n1", ["n1"], 2_000..<9_000)
+        run.leads("n2", 3, at: 2_900)
+        #expect(run.gaps == [981])
+    }
+
     @Test func `a further service has elections of its own`() throws {
         var run = TimedRun { _, _ in .write(term: 0) }
         run.history.header = [.init("system", "toy")]

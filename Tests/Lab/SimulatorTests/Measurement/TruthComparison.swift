@@ -124,14 +124,16 @@ struct TruthComparison {
         let resolution = self.course.electionResolution
         let vacancies = self.course.vacancies
         tally.vacancies += vacancies.count
-        let judged = self.quorum.without(self.doubt)
+        // Without a quorum, the polls and the truth may differ on whether a leader is still followed.
+        let quorum = Periods(self.truth.periods(in: self.window, where: \.hasQuorum))
+        let judged = quorum.without(self.doubt)
         tally.leaderless += self.leaderless.within(judged).length
         tally.doubt += self.doubt.within(self.quorum).length
         let all = vacancies.map(\.time) + self.leaderless.all + self.doubt.all
         for group in Periods(all.map { $0.widened(by: resolution / 2) }).all {
             let found = vacancies.filter { group.contains($0.time.lowerBound) }
             let (times, real) = (Periods(found.map(\.time)), self.leaderless.within(group))
-            let counted = Periods(found.flatMap(\.counted)).without(self.doubt)
+            let counted = Periods(found.flatMap(\.counted)).within(judged)
             let note = "\(times), really \(real), of which \(real.within(judged)) count"
             let error = counted.length - real.within(judged).length
             let possible = Periods(real.all + self.doubt.within(group).all)
@@ -141,7 +143,9 @@ struct TruthComparison {
                 self.differences.append("invented vacancy: \(note)")
             } else if real.within(judged).without(counted).longest > resolution {
                 self.differences.append("missed vacancy: \(note)")
-            } else if counted.without(real).longest > resolution {
+            } else if counted.without(real).without(Periods(found.flatMap(\.unknown))).longest
+                > resolution
+            {
                 self.differences.append("vacancy with a leader: \(note)")
             } else if abs(error) > count * resolution {
                 self.differences.append("vacancy is off by \(error.milliseconds): \(note)")

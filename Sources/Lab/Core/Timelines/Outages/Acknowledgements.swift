@@ -19,16 +19,23 @@ package struct Acknowledgements: Sendable {
     private let tried: [Range<Int64>]
     private let excluded: [Range<Int64>]
 
-    init(of wanted: OperationClass, in requests: LoadRequests, _ circumstances: Circumstances) {
+    init(
+        of wanted: OperationClass,
+        in requests: LoadRequests,
+        _ circumstances: Circumstances,
+        leaderless: [Range<Int64>] = []
+    ) {
         let search = OutageSearch(for: wanted, in: requests, majority: circumstances.majority)
-        self.init(search, of: wanted, in: requests, circumstances)
+        self.init(search, of: wanted, in: requests, circumstances, leaderless: leaderless)
     }
 
+    /// `leaderless` are the times without a known leader, in which the failures at any member count.
     init(
         _ search: OutageSearch,
         of wanted: OperationClass,
         in requests: LoadRequests,
-        _ circumstances: Circumstances
+        _ circumstances: Circumstances,
+        leaderless: [Range<Int64>]
     ) {
         let gaps = PartialOutages(of: wanted, in: requests).added(
             to: search.gaps,
@@ -51,7 +58,7 @@ package struct Acknowledgements: Sendable {
         var resolution = search.shortGapMax
         for (gap, time) in zip(gaps, times) {
             var outage = Outage(time: gap.time, timeline: self.timeline.part(during: time))
-            guard gap.isOutage else {
+            guard gap.isOutage || leaderless.parts(of: gap.time).length > search.floor else {
                 resolution = max(resolution, outage.bounds.most ?? 0)
                 if outage.bounds.least > 0 { self.ordinaryGaps.append(outage) }
                 continue
