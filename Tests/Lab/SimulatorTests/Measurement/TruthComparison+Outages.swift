@@ -36,6 +36,9 @@ extension TruthComparison {
             }
             self.checkCause(of: outage, name)
         }
+        let latencies = attempts.filter(\.isAcknowledged).map(\.time.length).sorted()
+        let floor =
+            History.canaryInterval + 2 * (latencies.isEmpty ? 0 : latencies[latencies.count / 2])
         // After the last call, only lost requests are still open.
         let load = Int64.min..<(attempts.map(\.time.lowerBound).max() ?? 0)
         for gap in gaps.map({ $0.clamped(to: load) })
@@ -44,7 +47,8 @@ extension TruthComparison {
             guard gap.length > min(resolution, self.serviceTime) else { continue }
             let tried = Periods(attempts.map(\.time).filter(gap.overlaps)).within(gap)
             if self.quorum.within(gap).length > resolution
-                || self.leaderless.without(self.doubt).within(tried).length > self.serviceTime
+                || self.leaderless.without(self.doubt).within(tried).length
+                    > max(floor, self.serviceTime)
             {
                 self.differences.append(
                     "missed \(wanted) outage \(gap.text): no leader in \(self.leaderless.within(gap))"

@@ -81,7 +81,9 @@ extension TruthComparison {
             $0.time > heal.time
         }
         let firsts = heal.touched.compactMap { member in
-            changes.first { $0.event.member == member && $0.event.state != .started }
+            changes.first {
+                $0.event.member == member && ![.started, .exited].contains($0.event.state)
+            }
         }
         return firsts.filter { $0.event.state == .ready }.map(\.time).max() ?? .min
     }
