@@ -30,7 +30,7 @@ package struct LabLateness: Sendable {
         }
     }
 
-    /// The times in which somebody waited for the lab, ascending.
+    /// The times in which the lab delayed a request, a link or a poll, ascending.
     var times: [Range<Int64>] { self.stretches.map(\.time) }
 
     /// The series of delays of at least 100 ms that are at most a second apart, ascending.

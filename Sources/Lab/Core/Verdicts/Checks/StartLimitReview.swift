@@ -4,7 +4,7 @@ import Timelines
 
 /// Names the members whose units gave up at their start limit.
 ///
-/// In production nobody would start them again, so the lab's start is no recovery unless a step planned it.
+/// In production they would stay down, so the lab's start is no recovery unless a step planned it.
 struct StartLimitReview {
     private(set) var doubt: Undecided?
     /// On the members that a step planned to start again, or to remove.

@@ -56,7 +56,7 @@ struct ElectionLimit: Checker {
             evidence: [Evidence(won.count + 1, "leader")],
             excess: (
                 "The cluster held too many elections.",
-                "The new leaders were \(listed.joined(separator: ", "))\(more)."
+                "New leaders: \(listed.joined(separator: ", "))\(more)."
             )
         ).result(under: self.expected)
     }

@@ -86,6 +86,7 @@ package final class RunSupervision: Sendable {
     private func tearDown(_ supervisor: SupervisorProcess, isOrderly: Bool) async {
         await self.events.beginTeardown()
         await supervisor.end(isOrderly: isOrderly)
+        // The stream ends with the supervisor, unless a child process has inherited its socket.
         let deadline = Task {
             try? await Task.sleep(for: .seconds(2))
             self.end()
