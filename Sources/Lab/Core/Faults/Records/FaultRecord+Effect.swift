@@ -46,6 +46,19 @@ extension FaultRecord {
     /// The probes that name what a jump of the clock did not reach.
     package var gapsOfJump: [ProbeResult] { self.probes.filter { $0.mark == .partialJump } }
 
+    /// The probes that name how a disk fault differed from a real one.
+    package var gapsOfDiskFault: [ProbeResult] {
+        self.probes.filter { $0.mark == .unaffectedIO || $0.mark == .unusualError }
+    }
+
+    /// Whether it differed from the real fault in a way that can crash this member, although it is correct.
+    package func mayHaveMisled(_ member: String) -> Bool {
+        self.probes.contains {
+            $0.mark == .partialJump && $0.name == "clock \(member)"
+                || $0.mark == .unusualError && $0.name == "disk \(member)"
+        }
+    }
+
     public var missedItsCondition: Bool { self.probes.contains { $0.mark == .missedCondition } }
 
     /// Replaces the probes that were prevented by later ones of the same phase and name.

@@ -27,6 +27,12 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case spared
         /// A jump of the clock did not reach a process or a wait of the member.
         case partialJump
+        /// The member used its files in a way that a disk fault does not affect, although a real one would.
+        case unaffectedIO
+        /// A disk fault reported an error to the member in another way than the kernel does.
+        case unusualError
+        /// A disk fault affected no call, and the member's directories hold no file.
+        case noFiles
     }
 
     public var phase: Phase
