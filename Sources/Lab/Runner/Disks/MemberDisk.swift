@@ -28,6 +28,7 @@ package final class MemberDisk: Sendable {
         var patterns: [Int: String] = [:]
         /// The number of calls that each condition has delayed or failed.
         var hits: [Int: Int] = [:]
+        var interruptions = InterruptedCalls()
         var directories: [String] = []
         var untestedFiles: [String] = []
         var hasSeenWrites = false
@@ -126,12 +127,20 @@ package final class MemberDisk: Sendable {
         }
         DetachedThread.start {
             var call = tern_disk_call()
+            var nextID: UInt64?
             while tern_disk_receive(listener.descriptor, &call) {
+                if let nextID, call.id != nextID {
+                    self.state.withLock { $0.interruptions.note(at: MonotonicClock.now()) }
+                }
+                nextID = call.id &+ 1
                 self.receive(call, through: reader, listener)
             }
         }
         return child
     }
+
+    /// When the lab noticed that a signal had interrupted a call, on the monotonic clock.
+    package var interruptions: [Int64] { self.state.withLock { $0.interruptions.times } }
 
     package var readLog: FileReadLog { self.state.withLock { $0.readLog } }
 

@@ -164,6 +164,15 @@ package actor ProcessLauncher {
         return self.fileReadsOfRemovedMembers.merging(current, uniquingKeysWith: +)
     }
 
+    /// When the lab noticed interrupted calls of each member, on the monotonic clock.
+    ///
+    /// It leaves out etcd and `ternd`, which repeat such calls.
+    package var interruptedCalls: [String: [Int64]] {
+        self.members.compactMapValues { managed in
+            managed.ownDirectory == nil ? nil : managed.storage?.disk.interruptions
+        }
+    }
+
     /// The files that a member's last power loss did not test, each as `MEMBER/PATH`.
     package func untestedFiles(of name: String) -> [String] {
         guard let managed = self.members[name], let storage = managed.storage else { return [] }
