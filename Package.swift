@@ -192,11 +192,12 @@ let package = Package(
             "Lab/Core/Timelines",
             ["ClusterModel", "Faults", "Histories", "LabEvents", "TerminalText", "Workloads"]
         ),
+        core("Lab/Core/Results", ["Histories"]),
         core(
             "Lab/Core/Verdicts",
             [
-                "Checkers", "ClusterModel", "Faults", "Histories", "LabEvents", "TerminalText",
-                "Timelines", "Workloads",
+                "Checkers", "ClusterModel", "Faults", "Histories", "LabEvents", "Results",
+                "TerminalText", "Timelines", "Workloads",
             ]
         ),
         core(
@@ -328,16 +329,21 @@ let package = Package(
         ),
         edge(
             "Lab/Runner/Documents",
-            ["Histories", "TerminalText", "Verdicts"],
+            ["Histories", "Results", "TerminalText"],
             resources: ["moment.js", "report.css", "report.js", "timeline.js"].map {
                 .embedInCode("HTML/\($0)")
             }
+        ),
+        unoptimised(
+            "Lab/Runner/ResultText",
+            ["Documents", "Histories", "Results", "TerminalText"]
         ),
         edge(
             "Lab/Runner/Reports",
             [
                 "Assessments", "Basics", "Checkers", "ClusterModel", "Documents", "Faults",
-                "Histories", "LabEvents", "LogFiles", "TerminalText", "Timelines", "Verdicts",
+                "Histories", "LabEvents", "LogFiles", "Results", "ResultText", "TerminalText",
+                "Timelines", "Verdicts",
             ]
         ),
         edge(
@@ -375,16 +381,16 @@ let package = Package(
                 "Assessments", "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters",
                 "Diagnostics", "Disks", "Documents", "EtcdAPI", "EtcdClient", "Experiments",
                 "Faults", "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform",
-                "Launchers",
-                "Platform", "Reports", "Supervision", "TerminalText", "Timelines", "TLS",
-                "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+                "Launchers", "Platform", "Reports", "Results", "ResultText", "Supervision",
+                "TerminalText", "Timelines", "TLS", "Verdicts", "WorkloadMessages", "Workloads",
+                nioHTTP,
             ] + nio
         ),
         unoptimised(
             "Lab/Runner/Simulations",
             [
-                "Basics", "Checkers", "Experiments", "Histories", "Platform", "Reports", "Runs",
-                "Simulator", "TerminalText", "Verdicts", "Workloads",
+                "Basics", "Checkers", "Experiments", "Histories", "Platform", "Reports", "Results",
+                "ResultText", "Runs", "Simulator", "TerminalText", "Verdicts", "Workloads",
             ]
         ),
 
@@ -572,8 +578,8 @@ let package = Package(
             "Lab/Runner/ReportsTests",
             [
                 "Assessments", "Basics", "Checkers", "ClusterModel", "Documents", "Faults",
-                "Histories", "LabEvents", "Reports", "TerminalText", "Timelines", "Verdicts",
-                "Workloads",
+                "Histories", "LabEvents", "Reports", "Results", "ResultText", "TerminalText",
+                "Timelines", "Verdicts", "Workloads",
             ],
             exclude: ["Snapshots"]
         ),
@@ -624,8 +630,9 @@ let package = Package(
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
                 "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "LabEvents", "LabPlatform",
-                "Launchers", "Platform", "Reports", "Runs", "RunSets", "Simulator", "Supervision",
-                "Timelines", "TLS", "Tracing", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+                "Launchers", "Platform", "Reports", "Results", "ResultText", "Runs", "RunSets",
+                "Simulator", "Supervision", "Timelines", "TLS", "Tracing", "Verdicts",
+                "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         tests(

@@ -23,8 +23,6 @@ package struct Assessment: Sendable {
     package let roundTrips: [RoundTripEvent]
     package let components: [ComponentCourse]
     package let endpoint: EndpointCourse?
-    /// The judgement's remarks, without those that repeat `notRun`.
-    package let remarks: [String]
     package let controllerGaps: [ControllerGap]
     /// The planned steps of `schedule: assessment`; empty for other runs.
     package let steps: [AssessedStep]
@@ -51,8 +49,6 @@ package struct Assessment: Sendable {
             until: min(course.timeline.loadEnd, course.duration)
         )
         self.steps = history.events(of: AssessedStep.self).map(\.event)
-        let omissions = UnsupportedEvent.remarks(on: history)
-        self.remarks = judgement.remarks.filter { !omissions.contains($0) }
         self.findings = MeasuredFinding.all(of: judgement, self)
         if !self.steps.isEmpty { self.review = ClusterReview(of: judgement, self) }
     }

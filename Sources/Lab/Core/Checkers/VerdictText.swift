@@ -40,6 +40,21 @@ package struct VerdictText: Sendable {
         return lines.joined(separator: "\n")
     }
 
+    /// The violations and the doubts that `text` states.
+    package var stated: CheckOutcome {
+        let reports = self.checks.reports.map(\.1)
+        var stated = CheckOutcome(
+            violations: reports.flatMap(\.violations),
+            undecided: reports.flatMap(\.undecided)
+        )
+        switch self.report.verdict {
+        case .valid: break
+        case .invalid(let violation): stated.violations.append(violation)
+        case .unknown(let undecided): stated.undecided.append(undecided)
+        }
+        return stated
+    }
+
     private var cut: String {
         self.isTruncated ? " (The last line is truncated and was skipped.)" : ""
     }

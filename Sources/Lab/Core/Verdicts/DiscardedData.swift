@@ -1,4 +1,3 @@
-import Checkers
 import Faults
 import Histories
 import Timelines
@@ -23,26 +22,17 @@ struct DiscardedData {
 
     var remark: String { "\(self.clause), at \(self.history.clock.moment(self.time))." }
 
-    /// Turns the violations of the data checks into doubt, unless clients saw one before the deletion.
-    func excuse(
-        _ findings: inout CheckOutcome,
-        _ results: inout [ExpectationResult],
-        checks: [CheckName]
-    ) {
+    /// The doubt that stands for wrong or missing values; nil if clients saw one before the deletion.
+    func doubt(about violations: [Violation]) -> Undecided? {
         // No deletion makes up a value.
-        let isIndependent = findings.violations.contains {
+        let isIndependent = violations.contains {
             self.wasSeenBefore($0) || $0.kind == .neverWritten
         }
-        guard !isIndependent else { return }
-        let sentence = "\(self.clause), which may have caused the later wrong or missing values."
-        if !findings.violations.isEmpty { findings.doubt(.expectation, sentence) }
-        findings.violations = []
-        for (index, result) in results.enumerated()
-        where result.status == .violated && checks.contains(result.name) {
-            results[index].status = .inconclusive
-            results[index].sentence = sentence
-            results[index].detail = result.explanation
-        }
+        guard !isIndependent else { return nil }
+        return Undecided(
+            .expectation,
+            "\(self.clause), which may have caused the later wrong or missing values."
+        )
     }
 
     private func wasSeenBefore(_ violation: Violation) -> Bool {

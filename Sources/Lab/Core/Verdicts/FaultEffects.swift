@@ -1,4 +1,5 @@
 import Faults
+import Histories
 import LabEvents
 import TerminalText
 
@@ -12,14 +13,22 @@ struct FaultEffects {
     init(_ records: [FaultRecord]) { self.records = records }
 
     /// A reason for doubt if the run injected faults and saw none of them act.
-    var doubt: String? {
+    var doubt: Undecided? {
         guard let first = self.records.first, self.records.allSatisfy(\.isUnverified) else {
             return nil
         }
-        if self.records.count == 1, first.wasSkipped { return Self.remark(on: first) }
-        return self.records.count == 1
+        let sentence =
+            self.records.count == 1
             ? "The fault \(first.title) was not seen to take effect."
             : "None of the \(Figures.count(self.records.count)) faults was seen to take effect."
+        return Undecided(.faultNotVerified, self.remarkOnOnlyStep ?? sentence)
+    }
+
+    /// Why the only step of a run had no effect; nil unless it was skipped.
+    private var remarkOnOnlyStep: String? {
+        guard self.records.count == 1, self.records[0].isUnverified, self.records[0].wasSkipped
+        else { return nil }
+        return Self.remark(on: self.records[0])
     }
 
     /// The faults of a run that holds, in one sentence; nil if it had only cluster operations, or nothing.
@@ -54,6 +63,7 @@ struct FaultEffects {
 
     /// A sentence for each fault that failed no probe, but did not demonstrably do what was planned.
     var remarks: [String] {
+        guard self.remarkOnOnlyStep == nil else { return [] }
         let all = self.records.filter { $0.outcome != .ineffective }.compactMap(Self.remark)
         let omitted = all.count - Self.namesMax
         return all.prefix(Self.namesMax)

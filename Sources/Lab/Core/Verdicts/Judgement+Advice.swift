@@ -2,58 +2,56 @@ import Checkers
 import Faults
 import Histories
 import LabEvents
-import TerminalText
+import Results
 import Timelines
 
 extension Judgement {
-    package static let reportAdvice =
-        "Next: open the report, which shows the violation beside the run's timeline."
-    package static let shrinkAdvice = "tern shrink finds the faults that the violation needs."
-
     /// The likely causes of a verdict other than Holds, and the next step.
-    var advice: [String] {
+    var advice: [Remark] {
         guard self.status != .holds else { return [] }
-        let history = self.course.history
-        let causes =
-            [
-                self.forcedDeletion, self.missingSyncs, self.idleDisk, self.containerKills,
-                self.alarms, self.symptoms, self.slowFileReads, self.ownPrograms, self.busyMachine,
-            ].flatMap { $0 }
+        let causes = self.likelyCauses.map { Remark(.fact, $0) }
         // Other histories have no logs, and no experiment to repeat.
-        guard self.course.timeline.start(of: .setup) != nil else {
-            return causes
-        }
-        if self.status == .violated {
-            let canShrink = self.course.faults.count > 1 && !history.isOfExistingCluster
-            return causes + [Self.reportAdvice]
-                + (canShrink ? [Self.shrinkAdvice] : [])
-        }
-        guard causes.isEmpty else { return causes }
-        if self.undecided.contains(.unfinished), history.crashes.isEmpty {
-            return ["Next: repeat the run, and let it finish."]
+        guard self.course.timeline.start(of: .setup) != nil else { return causes }
+        if self.status == .violated { return causes + self.stepsAfterViolation }
+        return causes.isEmpty ? [Remark(.nextStep, self.stepAfterDoubt)] : causes
+    }
+
+    private var stepsAfterViolation: [Remark] {
+        let report = Remark(
+            .openReport,
+            "Next: open the report, which shows the violation beside the run's timeline."
+        )
+        let shrink = Remark(.shrink, "tern shrink finds the faults that the violation needs.")
+        let canShrink = self.course.faults.count > 1 && !self.course.history.isOfExistingCluster
+        return canShrink ? [report, shrink] : [report]
+    }
+
+    private var stepAfterDoubt: String {
+        let history = self.course.history
+        if self.course.wasInterrupted, history.crashes.isEmpty {
+            return "Next: repeat the run, and let it finish."
         }
         if let failed = self.firstFailedStep, failed.isOperation {
             let hasOneMember = failed.resolved.count == 1 && !failed.isLeaderTransfer
             let logs = hasOneMember ? "logs/\(failed.resolved[0]).log" : "the members' logs"
-            return ["Next: read the operation's probes in the report, and \(logs)."]
+            return "Next: read the operation's probes in the report, and \(logs)."
         }
         if !self.course.faults.isEmpty, self.course.faults.allSatisfy(\.wasSkipped) {
-            return ["Next: choose a step or a target that changes the cluster."]
+            return "Next: choose a step or a target that changes the cluster."
         }
         // An interruption also keeps the lab from probing a fault.
         let lacksEffect = !self.course.isUnfinished && FaultEffects(self.course.faults).doubt != nil
         if self.firstFailedStep != nil || lacksEffect {
-            return [
+            return
                 "Next: read the fault's probes in the report. If they blame this machine, run tern doctor."
-            ]
         }
         if self.undecided.first?.reason == .restore {
-            return ["Next: read the report's section on the restore, and the members' logs."]
+            return "Next: read the report's section on the restore, and the members' logs."
         }
         if self.course.failedRequests.total.requests == 0,
             self.course.timeline.start(of: .load) != nil
         {
-            return ["Next: raise the duration or the rate."]
+            return "Next: raise the duration or the rate."
         }
         // An operation that succeeded has dealt with the exits of its members.
         let crash = history.crashes.first { time, crash in
@@ -64,10 +62,10 @@ extension Judgement {
             }
         }
         if let member = crash?.event.member {
-            return ["Next: read logs/\(member).log in the run's directory."]
+            return "Next: read logs/\(member).log in the run's directory."
         }
         if self.undecided.first?.reason == .faultNotInjected {
-            return ["Next: change the experiment so that the step can run, and repeat it."]
+            return "Next: change the experiment so that the step can run, and repeat it."
         }
         let isLimitUndecided = self.results.contains {
             $0.status == .inconclusive && $0.name.limitsAvailability
@@ -75,218 +73,15 @@ extension Judgement {
         // Any other doubt may be what left the limit undecided.
         if isLimitUndecided, self.undecided.allSatisfy({ $0.reason == .expectation }) {
             let hasCanary = history.operations.contains(where: \.isCanary)
-            return [
-                hasCanary
-                    ? "Next: repeat the run, or choose a limit outside the measured range."
-                    : "Next: try a higher rate. Without the canary, only the workload's requests measure the times."
-            ]
+            return hasCanary
+                ? "Next: repeat the run, or choose a limit outside the measured range."
+                : "Next: try a higher rate. Without the canary, only the workload's requests measure the times."
         }
         let hasErrors = history.operations.contains { $0.outcome != .ok }
         let errors = hasErrors ? " The report lists the clients' errors." : ""
         if self.undecided.first?.reason == .noRecovery {
-            return ["Next: read the members' logs. This is often a bug in the system.\(errors)"]
+            return "Next: read the members' logs. This is often a bug in the system.\(errors)"
         }
-        return ["Next: remove the cause and repeat the run.\(errors)"]
-    }
-
-    /// The step that an Inconclusive verdict names first.
-    private var firstFailedStep: FaultRecord? {
-        self.course.faults.first { $0.outcome != .effective }
-    }
-
-    /// The time by which the data was first seen to be lost or wrong; nil if it never was.
-    private var wrongDataTime: Int64? {
-        let operations = self.course.history.operations
-        let otherKinds: [Violation.Kind] = [
-            .memberCrash, .memberList, .twoLeaders, .exclusive, .exitStatus,
-        ]
-        let violations = self.outcome.violations.filter { !otherKinds.contains($0.kind) }
-        let times = violations.map { violation -> Int64 in
-            let witness = violation.witness.filter { operations.indices.contains($0) }
-            return witness.map { operations[$0].ret }.max() ?? .max
-        }
-        if let first = times.min() { return first }
-        let hasLoss = self.results.contains { $0.name == .lostAcks && $0.status == .violated }
-        return hasLoss ? Int64.max : nil
-    }
-
-    private var forcedDeletion: [String] {
-        guard !self.course.history.hasEtcdAPI, let time = self.wrongDataTime
-        else { return [] }
-        let forced = self.course.faults.filter {
-            $0.fault.isForced && $0.fault.has(.discardsData) && $0.requestedStart <= time
-        }
-        guard let first = forced.first else { return [] }
-        let steps = forced.count == 1 ? "\"\(first.fault)\"" : "\(forced.count) steps"
-        return [
-            "Possible cause: --force skipped the check of the other members' copies, so \(steps)"
-                + " may have deleted the last copy of a write. Repeat the run without --force."
-        ]
-    }
-
-    private var idleDisk: [String] {
-        guard self.status == .inconclusive, self.missingSyncs.isEmpty,
-            let failed = self.firstFailedStep, failed.fault.mechanism == .disk,
-            let disk = failed.fault.disk, failed.earlyEnd == nil,
-            let probe = failed.probes.first(where: { !$0.passed }), probe.phase == .during
-        else { return [] }
-        let call = disk.effect.needsWrites ? "write" : "sync"
-        let remedy =
-            disk.file == nil
-            ? "Configure the member to \(call) more often, or leave this fault out."
-            : "Check --file, or lengthen the fault."
-        return [
-            "Cause: \"\(failed.fault)\" acts only on \(call)s, and the lab saw none that it could affect. \(remedy)"
-        ]
-    }
-
-    private var missingSyncs: [String] {
-        let needsSyncs = self.course.faults.contains {
-            $0.fault.has(.cutsPower)
-                || $0.fault.requirements.contains(.syncCalls) && $0.outcome == .ineffective
-        }
-        guard needsSyncs, self.course.setup.skipsSyncs else { return [] }
-        return [
-            "Cause: with unsafe-no-fsync the members never sync, so a power loss loses writes, and faults on syncs have no effect."
-        ]
-    }
-
-    private var containerKills: [String] {
-        let kill = self.course.history.events(of: ContainerEvent.self).last {
-            $0.event.cause != nil
-        }?.event
-        guard let kill, let cause = kill.cause else { return [] }
-        return [
-            "Possible cause: \(kill.member) was killed \(cause). See the key container in the cluster file."
-        ]
-    }
-
-    private var alarms: [String] {
-        let corrupt =
-            "Cause: the store raised the alarm CORRUPT. Find the member with ternctl endpoint"
-            + " hashkv --cluster, and replace it."
-        return self.spaceAlarm + (self.hasError(.corruptCluster) ? [corrupt] : [])
-    }
-
-    /// The first request that the store refused for lack of space, unless a fault kept the quota full.
-    package var firstSpaceRefusal: Int64? {
-        let history = self.course.history
-        guard self.hasError(.noSpace) else { return nil }
-        let fills = self.course.faults.filter { $0.fault.has(.fillsQuota) }
-        return history.operations.first { operation in
-            history.errorKind(of: operation) == .noSpace
-                && !fills.contains {
-                    $0.requestedStart <= operation.ret
-                        && ($0.isStuck || operation.call <= $0.effectiveEnd ?? .max)
-                }
-        }?.call
-    }
-
-    private var spaceAlarm: [String] {
-        let faults = self.course.faults
-        let fills = faults.filter { $0.fault.has(.fillsQuota) }
-        let refusal = self.firstSpaceRefusal
-        guard refusal != nil || fills.isEmpty && self.hasError(.noSpace) else {
-            return []
-        }
-        let isReplayed = faults.contains {
-            $0.fault.has(.rejoins) && $0.requestedStart > fills.first?.requestedStart ?? .max
-                && $0.requestedStart < refusal ?? .min
-        }
-        return [
-            isReplayed
-                ? "Cause: the alarm NOSPACE returned after \(fills[0].fault). A member that joins later replays the"
-                    + " fault's writes from the Raft log; schedule \(fills[0].fault) last, or raise quota-backend-bytes."
-                : "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
-                    + " defragment and disarm the alarm."
-        ]
-    }
-
-    private var symptoms: [String] {
-        let symptoms = self.course.history.events(of: SymptomEvent.self).map(\.event)
-        var causes: [String] = []
-        let witnesses =
-            symptoms.filter { $0.kind == .expiredCertificate }.map(\.member)
-            + (self.hasError(.expiredCertificate) ? ["the clients"] : [])
-        // With expire-cert the lab issues all certificates, so only a wrong clock can expire another.
-        let faults = self.course.faults.map(\.fault)
-        let isPlanned =
-            faults.contains { $0.has(.expiresCertificates) }
-            && faults.allSatisfy { !$0.has(.shiftsClocks) }
-        if !witnesses.isEmpty, !isPlanned {
-            causes.append(
-                "Possible cause: \(witnesses.joined(separator: ", ")) reported an expired certificate."
-                    + " Check the dates with tern pki inspect, and the members' clocks."
-            )
-        }
-        for symptom in symptoms where symptom.kind == .installedSnapshot {
-            // Each fault may put the member behind once.
-            guard
-                symptom.count > 1
-                    + self.course.faults.count(where: { $0.hit.contains(symptom.member) })
-            else { continue }
-            causes.append(
-                "Possible cause: \(symptom.member) installed \(Figures.quantity(symptom.count, "snapshot")),"
-                    + " so it kept falling behind the leader's log. Raise snapshot-count, or lower the rate."
-            )
-        }
-        return causes
-    }
-
-    private var slowFileReads: [String] {
-        let isLimitUndecided = self.results.contains {
-            $0.status == .inconclusive && $0.name.limitsAvailability
-        }
-        guard self.status == .inconclusive, isLimitUndecided, self.delayedStart != nil else {
-            return []
-        }
-        return [
-            "Possible cause: the members waited while the lab read or copied their files. Use less data or fewer files."
-        ]
-    }
-
-    private var ownPrograms: [String] {
-        guard self.status == .inconclusive, !self.course.isUnfinished else { return [] }
-        return switch self.undecided.first?.reason {
-        case .generator:
-            [
-                "Next: read logs/generator.log. The generator must keep printing requests, and flush each one at once."
-            ]
-        case .checker:
-            [
-                "Next: try the checker on operations.jsonl in the run's directory, and judge the run again with tern check --checker."
-            ]
-        default: []
-        }
-    }
-
-    private var busyMachine: [String] {
-        let hasMissedStep =
-            self.course.faults.contains(where: \.missedItsPoint)
-            || self.undecided.first?.reason == .faultNotInjected
-        // A delay explains no line that a program has not printed.
-        let isOfProgram =
-            self.undecided.allSatisfy { $0.reason == .expectation }
-            && self.results.allSatisfy {
-                $0.status != .inconclusive || [.exclusive, .exitStatus].contains($0.name)
-            }
-        guard self.status == .inconclusive, !isOfProgram, let delay = self.course.delay,
-            !delay.isOfGenerator, self.ownPrograms.isEmpty,
-            delay.length >= 100_000_000, delay.isLong || !hasMissedStep
-        else { return [] }
-        if self.undecided.contains(where: { $0.reason == .noRecovery }) {
-            return [
-                "The lab ran up to \(SpanText.rounded(delay.length)) late, but that may not explain"
-                    + " the missing recovery. Read the members' logs before you repeat the run."
-            ]
-        }
-        return [
-            "\(delay.isLong ? "Cause" : "Possible cause"): this machine was busy, and the lab ran up to"
-                + " \(SpanText.rounded(delay.length)) late. Stop other work or lower the rate, and repeat the run."
-        ]
-    }
-
-    private func hasError(_ kind: ErrorKind) -> Bool {
-        self.course.history.errorKinds.contains(kind)
+        return "Next: remove the cause and repeat the run.\(errors)"
     }
 }

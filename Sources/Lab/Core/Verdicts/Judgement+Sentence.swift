@@ -1,6 +1,6 @@
 import Checkers
 import Faults
-package import Histories
+import Histories
 import LabEvents
 import TerminalText
 import Timelines
@@ -26,31 +26,6 @@ extension Judgement {
     package var evidence: String {
         if let finding = self.outcome.violations.first { return finding.detail }
         return self.results.first { $0.status == .violated }?.detail ?? ""
-    }
-
-    /// Every reason to doubt the run.
-    ///
-    /// That the lab was late comes first, because it may be why a fault or a promise failed.
-    package var undecided: [Undecided] {
-        var all = CheckOutcome(undecided: [self.course.longDelay].compactMap(\.self))
-        for fault in self.course.faults {
-            guard let complaint = fault.complaint else { continue }
-            all.undecided.append(
-                Undecided(
-                    fault.outcome == .notHealed ? .faultNotHealed : .faultNotVerified,
-                    complaint
-                )
-            )
-        }
-        all.append(self.outcome)
-        // Without any response, the checks have nothing to add.
-        guard self.checks.sweep.ok > 0 || self.outcome.undecided.isEmpty else {
-            return all.undecided
-        }
-        for result in self.results where result.status == .inconclusive {
-            all.doubt(.expectation, result.statement)
-        }
-        return all.undecided
     }
 
     package var doubts: [String] { self.undecided.map(\.sentence) }
@@ -92,18 +67,5 @@ extension Judgement {
         let others = [faults, completed] + versions + [exits, self.restores.summary]
         return [first] + others.filter { !$0.isEmpty }
             + self.caveatSentences
-    }
-}
-
-extension ExpectationResult {
-    /// Why it ended as it did, with everything that is known.
-    package var explanation: String {
-        [self.statement, self.detail].filter { !$0.isEmpty }.joined(separator: " ")
-    }
-
-    /// Why it ended as it did: its own sentence, or one made of its parts.
-    package var statement: String {
-        if !self.sentence.isEmpty { return self.sentence }
-        return "\(self.name): expected \(self.expected), observed \(self.observed)."
     }
 }

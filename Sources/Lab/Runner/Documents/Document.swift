@@ -1,4 +1,5 @@
 package import Histories
+package import Results
 
 /// The report of a run or of a set, which Markdown and HTML render; the terminal shows some sections.
 ///
@@ -9,7 +10,7 @@ package struct Document {
     /// The verdict without its word.
     package var headline: String
     /// The violations with which it opens.
-    package var stories: [Story] = []
+    package var stories: [RunResult.Explanation] = []
     package var paragraphs: [String]
     package var figures: [Fact] = []
     package var settings: [Fact]

@@ -1,6 +1,6 @@
 package import Histories
+package import Results
 import TerminalText
-package import Verdicts
 
 /// `report.html`: one file that needs nothing else, neither the network nor a script to be read.
 ///
@@ -77,14 +77,14 @@ package enum HTMLPage {
             """
     }
 
-    package static func markup(of story: Story, linksTimes: Bool) -> String {
-        let rows = story.rows.prefix(Self.rowLimit).map { row in
+    package static func markup(of story: RunResult.Explanation, linksTimes: Bool) -> String {
+        let rows = story.moments.prefix(Self.rowLimit).map { row in
             let time =
                 linksTimes ? Self.link(row.timeText, choosing: row.time) : Self.text(row.timeText)
             return "<dt>\(time)</dt> <dd>\(Self.text(row.text))</dd>"
         }
         let notes = Self.text(story.notes.joined(separator: " "), limit: 2_000)
-        return "<p><b>\(Self.text(story.title))</b></p>"
+        return "<p><b>\(Self.text(story.title)).</b></p>"
             + (rows.isEmpty ? "" : "<dl class=\"moments\">\(rows.joined(separator: "\n"))</dl>")
             + (notes.isEmpty ? "" : "<p>\(notes)</p>")
     }
@@ -267,10 +267,10 @@ extension Cell {
         self.init(word, markup: HTMLPage.badge(status, word))
     }
 
-    package init(resultOf expectation: ExpectationResult) {
+    package init(resultOf check: RunResult.Check) {
         self =
-            expectation.isApplicable
-            ? Cell(expectation.status, word: expectation.status.rawValue)
+            check.isApplicable
+            ? Cell(check.status, word: check.status.rawValue)
             : Cell("not applicable", .soft, .nw)
     }
 

@@ -1,6 +1,6 @@
 package import Histories
+package import Results
 import TerminalText
-package import Verdicts
 
 /// Test cases as JUnit XML.
 package struct JUnitDocument {
@@ -102,15 +102,13 @@ extension JUnitDocument.Result {
     }
 
     /// The result of an expectation; `failure` is the message of a violation.
-    package init(_ expectation: ExpectationResult, failure: String) {
+    package init(_ check: RunResult.Check, failure: String) {
         self =
-            switch expectation.status {
-            case .holds where !expectation.isApplicable:
-                .skipped("Not applicable: \(expectation.observed).")
-            case .holds:
-                expectation.evidence.isEmpty ? .passed : .met(evidence: expectation.evidence)
+            switch check.status {
+            case .holds where !check.isApplicable: .skipped("Not applicable: \(check.observed).")
+            case .holds: check.evidence.isEmpty ? .passed : .met(evidence: check.evidence)
             case .violated: .failure(failure)
-            case .inconclusive: .error(expectation.statement)
+            case .inconclusive: .error(check.statement)
             }
     }
 }

@@ -1,4 +1,5 @@
 import Histories
+import Results
 import TerminalText
 
 /// `summary.md`, for terminals and for the step summaries of CI systems.
@@ -23,14 +24,14 @@ package enum Markdown {
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
     }
 
-    private static func parts(of story: Story) -> [String] {
-        let width = story.rows.map(\.timeText.count).max() ?? 0
-        let rows = story.rows.map { row in
+    private static func parts(of story: RunResult.Explanation) -> [String] {
+        let width = story.moments.map(\.timeText.count).max() ?? 0
+        let rows = story.moments.map { row in
             String(repeating: " ", count: width - row.timeText.count)
                 + "\(row.timeText)  \(row.text)"
         }
         return [
-            "**\(Self.escape(story.title))**", Self.code(rows.joined(separator: "\n")),
+            "**\(Self.escape("\(story.title)."))**", Self.code(rows.joined(separator: "\n")),
             Self.paragraph(story.notes.joined(separator: " ")),
         ]
     }

@@ -1,6 +1,8 @@
 import Checkers
 import Histories
 import Reports
+import Results
+import ResultText
 package import Simulator
 import TerminalText
 import Verdicts
@@ -23,7 +25,7 @@ package enum SimulationText {
         if !detail.isEmpty { lines.append("  \(detail)") }
         if let judgement = result.judgement, let finding {
             let words = VerdictText(history: result.history, checks: judgement.checks)
-            lines += words.witnesses(finding.witness) + judgement.furtherViolations
+            lines += words.witnesses(finding.witness) + judgement.result.furtherViolations
         }
         var broken = violation.property.rawValue
         if let kind = finding?.name, kind != broken { broken += " (\(kind))" }

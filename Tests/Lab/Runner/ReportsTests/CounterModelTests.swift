@@ -1,6 +1,8 @@
 import Checkers
 import Histories
 import Reports
+import Results
+import ResultText
 import Testing
 import Verdicts
 import Workloads
@@ -51,7 +53,7 @@ import Workloads
     @Test func `a correct counter holds`() throws {
         let judgement = try self.judgement(countingUpTo: .max)
         #expect(judgement.status == .holds)
-        #expect(judgement.lines[0].contains("all earlier increments (10 reads, 10 writes)"))
+        #expect(judgement.result.lines[0].contains("all earlier increments (10 reads, 10 writes)"))
     }
 
     @Test func `a lost increment appears in every form of the report`() throws {

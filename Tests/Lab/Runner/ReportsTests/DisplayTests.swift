@@ -3,6 +3,8 @@ import Faults
 import Histories
 import LabEvents
 import Reports
+import Results
+import ResultText
 import TerminalText
 import Testing
 
@@ -20,7 +22,7 @@ import Testing
     }
 
     @Test func `the terminal shows the checker's times since the start of the load`() {
-        let text = self.report.judgement.lines.joined(separator: "\n")
+        let text = self.report.result.lines.joined(separator: "\n")
         #expect(text.contains("called at 4.100000 s") && text.contains("called at 4.900000 s"))
     }
 

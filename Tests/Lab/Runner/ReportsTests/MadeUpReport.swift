@@ -18,6 +18,12 @@ extension RunReport {
         if case .count(let lost) = expectations.first(where: { $0.name == .lostAcks })?.observed {
             checks.lostWrites = Array(0..<lost)
         }
+        var expectations = expectations
+        if let order = expectations.firstIndex(where: {
+            $0.name == .linearizable && $0.status == .violated
+        }) {
+            expectations[order].violation = outcome.violations.first
+        }
         self.init(
             Judgement(course: course, outcome: outcome, results: expectations, checks: checks),
             details: details

@@ -1,12 +1,14 @@
 import Foundation
 import Reports
+import Results
+import ResultText
 import Testing
 
 @Suite struct OperationsTests {
     private let report = OperationsRun.report()
 
     @Test func `the checks do not deny the rollback`() {
-        let lines = self.report.judgement.lines
+        let lines = self.report.result.lines
         #expect(
             lines.contains { $0.contains("earlier writes, apart from the rollback by a restore") },
             "\(lines)"

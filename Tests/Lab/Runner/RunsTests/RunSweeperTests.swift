@@ -3,10 +3,12 @@ import Faults
 import Histories
 import Platform
 import Reports
+import Results
+import ResultText
 import Runs
 import Simulator
-import TestSupport
 import Testing
+import TestSupport
 import Verdicts
 import Workloads
 
@@ -129,7 +131,7 @@ import Workloads
         try Self.repeatEvent(in: &history)
         Self.prolongLeases(in: &history)
         let judgement = Judgement(of: history, held: .unspoken)
-        let text = judgement.lines.joined(separator: "\n")
+        let text = judgement.result.lines.joined(separator: "\n")
         #expect(judgement.outcome.violations.count >= 2)
         for finding in judgement.outcome.violations {
             #expect(text.contains(finding.name) && text.contains(finding.detail), "\(text)")

@@ -49,7 +49,7 @@ final class ReviewEvidence {
         self.course.history.hasEtcdAPI ? EtcdReviewRules() : SystemReviewRules()
     }
     var hasLeader: Bool { !self.course.history.storeLacks("leader") }
-    var wasInterrupted: Bool { self.judgement.undecided.contains(.unfinished) }
+    var wasInterrupted: Bool { self.judgement.course.wasInterrupted }
     var hasData: Bool { self.course.history[.data] != nil }
 
     init(_ judgement: Judgement, _ assessment: Assessment) {

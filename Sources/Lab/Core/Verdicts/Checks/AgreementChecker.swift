@@ -23,7 +23,7 @@ struct AgreementChecker: Checker {
 
     func check(_ course: RunCourse) -> ExpectationResult {
         if let difference = Self.difference(in: course) {
-            return .violated(difference.sentence, witness: difference.detail)
+            return .violated(difference)
         }
         let routes = course.history.events(of: ProgressEvent.self).last?.event.members ?? []
         let areMembers = !routes.isEmpty && !routes.contains(where: course.setup.apiRoutes.contains)

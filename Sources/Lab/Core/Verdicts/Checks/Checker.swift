@@ -6,6 +6,8 @@ import Timelines
 /// The check of one expectation.
 protocol Checker {
     var name: CheckName { get }
+    /// The service that it applies to; nil unless a run checks several.
+    var service: String? { get }
     var expected: ExpectationResult.Limit { get }
     /// The feature of the store without which it does not apply.
     var feature: StoreFeature? { get }
@@ -32,9 +34,12 @@ extension [Evidence] {
 
 extension Checker {
     var expected: ExpectationResult.Limit { .yes }
+    var service: String? { nil }
     var feature: StoreFeature? { nil }
 
     func result(of course: RunCourse) -> ExpectationResult {
-        self.check(course).named(self.name, expected: self.expected)
+        var result = self.check(course).named(self.name, expected: self.expected)
+        result.subject = self.service
+        return result
     }
 }

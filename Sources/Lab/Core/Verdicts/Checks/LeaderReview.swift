@@ -14,8 +14,23 @@ struct LeaderReview {
 
     let course: RunCourse
 
-    var remarks: [String] {
-        let all = self.course.claims.overlaps
+    /// An exceeded limit among `results` names the longest overlap itself.
+    func result(beside results: [ExpectationResult]) -> CheckResult {
+        var overlaps = self.course.claims.overlaps
+        let longest = overlaps.indices.max { overlaps[$0].time.count < overlaps[$1].time.count }
+        if let longest,
+            results.contains(where: { $0.name == .leaderOverlap && $0.status == .violated })
+        {
+            overlaps.remove(at: longest)
+        }
+        return CheckResult(
+            .oneLeaderPerTerm,
+            violations: [self.violation],
+            remarks: self.remarks(on: overlaps)
+        )
+    }
+
+    private func remarks(on all: [LeaderClaims.Overlap]) -> [String] {
         let omitted = all.count - Self.remarksMax
         return all.prefix(Self.remarksMax).map { $0.sentence(on: self.course.clock) }
             + (omitted > 0
@@ -24,7 +39,7 @@ struct LeaderReview {
     }
 
     /// The first time that a second member claimed a term.
-    var violation: Violation? {
+    private var violation: Violation? {
         // The owner of another cluster may restore it unseen.
         guard self.course.timeline.start(of: .setup) != nil else { return nil }
         var holders: [String: [Int64: LeaderClaim]] = [:]

@@ -31,18 +31,20 @@ struct LostWriteChecker: Checker {
             Evidence(count.canary, "lost write of the canary", plural: "lost writes of the canary")
         ].filter { $0.count > 0 }
         if lost.count > self.limit, let first = lost.first {
-            let loss = self.checks.finalElements?.loss
+            if let loss = self.checks.finalElements?.loss {
+                return .violated(loss, observed: .lostWrites(count), evidence: canary)
+            }
             let revision = history.operations[first].revision
             return .violated(
-                loss?.sentence ?? "Acknowledged writes are missing from the final reads.",
-                witness: loss?.detail
-                    ?? "The first lost write is operation \(first), acknowledged at revision \(revision).",
+                "Acknowledged writes are missing from the final reads.",
+                witness:
+                    "The first lost write is operation \(first), acknowledged at revision \(revision).",
                 observed: .lostWrites(count),
                 evidence: canary
             )
         }
         if let doubt = self.checks.finalElements?.doubt {
-            return .undecided(doubt.sentence, observed: .unknown)
+            return .undecided(doubt, observed: .unknown)
         }
         let writes = self.load.puts
         let noun = self.model.writeNoun

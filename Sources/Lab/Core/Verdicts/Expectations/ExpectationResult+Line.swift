@@ -1,4 +1,5 @@
 import Histories
+package import Results
 import Timelines
 
 extension ExpectationResult {
@@ -8,6 +9,7 @@ extension ExpectationResult {
         var hasRestore = false
         var hasLostQuorum = false
         var hasLostWrites = false
+        var isOfSystem = false
 
         var read: String { self.allowsStaleReads ? "linearizable read" : "read" }
         var rollback: String { self.hasRestore ? ", apart from the rollback by a restore" : "" }
@@ -17,6 +19,7 @@ extension ExpectationResult {
 
         init(of course: RunCourse, held expectations: Expectations, hasLostWrites: Bool) {
             self.hasLostWrites = hasLostWrites
+            self.isOfSystem = !course.history.hasEtcdAPI
             self.allowsStaleReads = expectations.serializableReadsMayBeStale
             self.hasRestore = !course.timeline.restores.isEmpty
             self.hasLostQuorum =
@@ -42,8 +45,14 @@ extension ExpectationResult {
 
     /// Its line on a terminal: a mark and a sentence.
     package func line(_ scope: Scope = Scope()) -> String {
-        let subject = self.name.subject
-        guard self.isApplicable else { return "  --   \(subject): not checked, \(self.observed)." }
+        RunResult.Check(self, scope: scope).line
+    }
+
+    fileprivate func text(_ scope: Scope) -> String {
+        let noun = self.name.subject
+        guard self.isApplicable else {
+            return "\(self.subjectPrefix)\(noun): not checked, \(self.observed)."
+        }
         let isStated = self.statesFigure || self.sentence.isEmpty
         let hasFigure = self.expected != .yes && self.observed.isFigure && !isStated
         let figure =
@@ -51,9 +60,23 @@ extension ExpectationResult {
         switch self.status {
         case .holds:
             let evidence = self.evidence.isEmpty ? "" : " (\(self.evidence))"
-            return "  ok   \(self.name.claim(self, scope))\(evidence)."
-        case .violated: return "  FAIL \(self.statement)\(figure)"
-        case .inconclusive: return "  ?    \(subject): undecided. \(self.statement)\(figure)"
+            return "\(self.subjectPrefix)\(self.name.claim(self, scope))\(evidence)."
+        case .violated: return "\(self.statement)\(figure)"
+        case .inconclusive: return "\(noun): undecided. \(self.statement)\(figure)"
         }
+    }
+}
+
+extension RunResult.Check {
+    package init(_ result: ExpectationResult, scope: ExpectationResult.Scope = .init()) {
+        self.init(name: result.name.description, status: result.status)
+        self.service = result.subject
+        self.isApplicable = result.isApplicable
+        self.expected = result.expected.description
+        self.observed = result.observed.phrase
+        self.evidence = result.evidence
+        self.text = result.text(scope)
+        self.statement = result.status == .holds ? result.sentence : result.statement
+        self.detail = result.detail
     }
 }

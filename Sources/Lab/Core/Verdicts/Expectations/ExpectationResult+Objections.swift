@@ -1,29 +1,18 @@
 import Checkers
-import Faults
 import Histories
-import LabEvents
 
 extension ExpectationResult {
-    /// The same result, unless it is met and the rest of the run contradicts its claim.
-    ///
-    /// - Parameters:
-    ///   - outcome: The violations and doubts of the run.
-    ///   - unread: The doubts about members that served no final read.
-    ///   - faults: The faults of the run.
-    /// - Returns: An undecided or inapplicable result in that case.
-    func reconciled(with outcome: CheckOutcome, unread: [Undecided], faults: [FaultRecord]) -> Self
-    {
+    /// The same result, unless it is met and the findings of the other checks contradict its claim.
+    func reconciled(with findings: Findings) -> Self {
         guard self.status == .holds, self.isApplicable else { return self }
-        if outcome.violations.contains(where: { $0.kind.contradicts(self.name) }) {
+        if findings.outcome.violations.contains(where: { $0.kind.contradicts(self.name) }) {
             return Self.notApplicable("another check did not pass").named(self.name)
         }
         guard self.name == .progress else { return self }
-        let doubts = outcome.undecided.filter {
-            [.noRecovery, .faultNotHealed].contains($0.reason)
-        }
         let objection =
-            (doubts + unread).first?.sentence
-            ?? faults.first { $0.outcome == .notHealed }?.complaint
+            findings.outcome.undecided.first { [.noRecovery, .faultNotHealed].contains($0.reason) }
+            ?? findings.doubts(about: .finalReadsSucceeded).first
+            ?? findings.doubts(about: .probesPassed).first { $0.reason == .faultNotHealed }
         return objection.map { Self.undecided($0).named(self.name) } ?? self
     }
 }

@@ -2,8 +2,11 @@ import Timelines
 import Checkers
 package import Histories
 
+/// The result of one expectation: its claim, its subject, what it examined and what it could not.
 package struct ExpectationResult: Sendable, Hashable {
     package var name: CheckName
+    /// The service that it applies to; nil unless a run checks several.
+    package var subject: String?
     package var expected: Limit
     package var observed: Observation
     package var status: RunStatus
@@ -17,6 +20,10 @@ package struct ExpectationResult: Sendable, Hashable {
     ///
     /// The status is then `holds`, but the expectation is not counted as met.
     package var isApplicable = true
+    /// The violation that it states; an exceeded limit has none.
+    package var violation: Violation?
+    /// The doubt that it states, if another check has the same.
+    private var sharedDoubt: Undecided?
     /// Whether `sentence` has the observed value already.
     var statesFigure = false
     /// That of an observed time.
@@ -39,6 +46,25 @@ package struct ExpectationResult: Sendable, Hashable {
         self.detail = detail
         self.evidence = evidence
     }
+
+    /// What it could not examine or decide; nil unless it is undecided.
+    package var doubt: Undecided? {
+        guard self.status == .inconclusive else { return nil }
+        return self.sharedDoubt ?? Undecided(.expectation, self.statement)
+    }
+
+    /// Why it ended as it did: its own sentence, or one made of its parts.
+    package var statement: String {
+        let parts = "\(self.name): expected \(self.expected), observed \(self.observed)."
+        return self.subjectPrefix + (self.sentence.isEmpty ? parts : self.sentence)
+    }
+
+    /// The statement and its detail.
+    package var explanation: String {
+        [self.statement, self.detail].filter { !$0.isEmpty }.joined(separator: " ")
+    }
+
+    var subjectPrefix: String { self.subject.map { "Service \($0): " } ?? "" }
 }
 
 /// A checker makes its result with one of these, and `named` completes it.
@@ -68,6 +94,29 @@ extension ExpectationResult {
         )
     }
 
+    /// A result that states a violation of the run.
+    static func violated(
+        _ violation: Violation,
+        observed: Observation = .no,
+        evidence: [Evidence] = []
+    ) -> Self {
+        var result = Self.violated(
+            violation.sentence,
+            witness: violation.detail,
+            observed: observed,
+            evidence: evidence
+        )
+        result.violation = violation
+        return result
+    }
+
+    /// A result that states a doubt with a reason of its own, or one that another check has too.
+    static func undecided(_ doubt: Undecided, observed: Observation = .undecided) -> Self {
+        var result = Self.undecided(doubt.sentence, observed: observed)
+        result.sharedDoubt = doubt
+        return result
+    }
+
     static func undecided(
         _ sentence: String,
         detail: String = "",
@@ -93,9 +142,8 @@ extension ExpectationResult {
     init?(_ verdict: Verdict) {
         switch verdict {
         case .valid: return nil
-        case .invalid(let violation):
-            self = .violated(violation.sentence, witness: violation.detail)
-        case .unknown(let undecided): self = .undecided(undecided.sentence)
+        case .invalid(let violation): self = .violated(violation)
+        case .unknown(let undecided): self = .undecided(undecided)
         }
     }
 

@@ -65,7 +65,7 @@ struct BookmarkChecker: Checker {
         let count = course.history.watchBatches.count { $0.kind == .progress }
         guard let report = self.report, count > 0 else { return .notApplicable("none arrived") }
         if let violation = report.violations.first(where: { $0.kind == .watchBookmarkable }) {
-            return .violated(violation.sentence, witness: violation.detail)
+            return .violated(violation)
         }
         guard report.verdict == .valid else { return .notApplicable("another check did not pass") }
         return .met([Evidence(count, "bookmark")])
@@ -80,7 +80,7 @@ extension CheckerResults {
                 guard reads.contains(where: { $0.operation == violation.witness.last }) else {
                     continue
                 }
-                return .violated(violation.sentence, witness: violation.detail)
+                return .violated(violation)
             }
         }
         return self.order == .valid ? nil : .notApplicable("another check did not pass")

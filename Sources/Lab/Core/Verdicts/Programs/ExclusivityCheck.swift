@@ -107,7 +107,7 @@ package struct ExclusivityCheck: Checker, Sendable {
             Evidence(self.counts.actions, "action"), Evidence(self.counts.claims, "claim"),
         ]
         if let finding = self.violation {
-            return .violated(finding.sentence, witness: finding.detail, evidence: evidence)
+            return .violated(finding, evidence: evidence)
         }
         return self.doubts.first.map { .undecided($0, evidence: evidence) } ?? .met(evidence)
     }

@@ -1,5 +1,6 @@
 import Assessments
 import Faults
+import Histories
 import LabEvents
 import TerminalText
 import Timelines

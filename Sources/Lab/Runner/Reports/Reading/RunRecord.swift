@@ -58,7 +58,13 @@ package struct RunRecord: Sendable {
     }
 
     package func judgement() -> Judgement {
-        Judgement(of: self.history, held: self.expectations, known: self.known)
+        let judgement = Judgement(of: self.history, held: self.expectations, known: self.known)
+        // The oldest files have only the sentences of their doubts, some of which are found again.
+        let found = judgement.undecided.filter { $0.reason != .unspecified }.map(\.sentence)
+        var known = self.known
+        known.undecided.removeAll { $0.reason == .unspecified && found.contains($0.sentence) }
+        guard known != self.known else { return judgement }
+        return Judgement(of: self.history, held: self.expectations, known: known)
     }
 }
 

@@ -1,4 +1,6 @@
 import Documents
+import Results
+import ResultText
 
 package enum ReportForm: String, Sendable, CaseIterable {
     /// One offline page.
@@ -29,7 +31,12 @@ extension RunReport {
             return HTMLPage.text(of: document)
         case .json: return VerdictJSON.text(self)
         case .markdown: return Markdown.text(of: self.document(hasCharts: false))
-        case .junit: return JUnitXML.text(self)
+        case .junit:
+            return self.result.junitXML(
+                experiment: self.details.experiment,
+                duration: self.duration,
+                rerunCommand: self.details.rerunCommand
+            )
         }
     }
 }

@@ -1,9 +1,11 @@
-import Documents
-import Checkers
 import Basics
+import Checkers
+import Documents
 import Faults
 package import Histories
 import LabEvents
+import Results
+import ResultText
 import Timelines
 import Verdicts
 
@@ -36,10 +38,11 @@ extension RunReport {
             .string(sections.compactMap { $0.map(HTMLPage.markup) }.joined())
         }
         // Without faults, there is no outage table for its notes.
-        let remarks = self.judgement.remarks + (self.faults.isEmpty ? self.outageNotes : [])
+        let remarks =
+            self.result.remarks.map(\.text) + (self.faults.isEmpty ? self.outageNotes : [])
         let results = [
             Section("remarks", "Remarks", .paragraphs(remarks)),
-            live.expectationsSection(isLive: true),
+            live.result.expectationsSection(isLive: true),
         ]
         let isLoading = self.timeline.phases.last?.event == .load
         let faults = self.clusterOutages.suffix(HTMLPage.rowLimit).map { outage -> JSONText in

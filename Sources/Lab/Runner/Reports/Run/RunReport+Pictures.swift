@@ -3,6 +3,7 @@ import Documents
 import Faults
 import Histories
 import LabEvents
+import Results
 import TerminalText
 import Timelines
 import Verdicts
@@ -77,7 +78,7 @@ extension RunReport {
         guard let first = self.outcome.violations.first else { return nil }
         let scene = WitnessScene(first, in: self.history)
         let names = WitnessNames(first, in: self.history)
-        let stories = isLive ? self.judgement.opening.map(self.story) : []
+        let stories = isLive ? self.result.opening : []
         let details =
             stories.map { HTMLPage.markup(of: $0, linksTimes: false) }
             + first.detailLines.map {

@@ -9,7 +9,7 @@ extension RunReport {
     package var differences: String { self.history[.differences] ?? "" }
 
     /// Puts the answers and the advice first, and the verdict's details after the events.
-    func opening(_ document: Document, with review: ClusterReview) -> Document {
+    func opening(_ document: Document, with review: ClusterReview, details: [String]) -> Document {
         var page = document
         page.headline = self.title(of: review)
         let isExplained =
@@ -22,12 +22,7 @@ extension RunReport {
         let verdict = Section(
             "verdict",
             "Verdict",
-            .paragraphs(
-                [self.sentence]
-                    + document.paragraphs.filter {
-                        $0 != self.differences && !self.sentence.hasSuffix($0)
-                    }
-            ),
+            .paragraphs([self.sentence] + details),
             .facts(document.figures + [command].filter { !$0.value.isEmpty })
         )
         let configuration = Section("configuration", "Configuration", .facts(document.settings))

@@ -3,6 +3,7 @@ package import Checkers
 package import Faults
 package import Histories
 package import LabEvents
+package import Results
 package import Timelines
 package import Verdicts
 
@@ -36,6 +37,8 @@ package struct RunReport: Sendable {
     }
 
     package let judgement: Judgement
+    /// The verdict and its evidence, from which every form is rendered.
+    package let result: RunResult
     package private(set) var details: RunDetails
     package let assessment: Assessment
     let clock: LoadClock
@@ -49,6 +52,7 @@ package struct RunReport: Sendable {
     package init(_ judgement: Judgement, details: RunDetails) {
         let history = judgement.course.history
         self.judgement = judgement
+        self.result = judgement.result
         self.details = details
         self.assessment = Assessment(of: judgement)
         self.faultNumbers = Dictionary(zip(judgement.course.faults.map(\.id), 1...)) { first, _ in
@@ -122,12 +126,12 @@ extension RunReport {
     /// The final comparison of the members; nil when there was none.
     package var agreement: MemberAgreement? { self.judgement.course.agreement }
     package var expectations: [ExpectationResult] { self.judgement.results }
-    package var status: RunStatus { self.judgement.status }
+    package var status: RunStatus { self.result.status }
     /// The verdict in one sentence, the word first.
-    package var sentence: String { self.judgement.sentence }
+    package var sentence: String { self.result.sentence }
     /// The verdict without its word.
-    package var reason: String { self.judgement.reason }
-    package var doubts: [String] { self.judgement.doubts }
+    package var reason: String { self.result.reason }
+    package var doubts: [String] { self.result.doubts.map(\.sentence) }
     package var findings: [String] {
         self.assessment.findings.map { $0.sentence }
     }

@@ -431,11 +431,3 @@ private struct VerdictFile: Decodable {
             .reduce(counts[nil] ?? 0) { $0 + counts[$1.id, default: 1] - 1 }
     }
 }
-
-extension Array where Element: Hashable {
-    /// The first occurrence of each element.
-    package var distinct: [Element] {
-        var seen: Set<Element> = []
-        return self.filter { seen.insert($0).inserted }
-    }
-}

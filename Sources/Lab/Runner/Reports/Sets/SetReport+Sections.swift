@@ -1,6 +1,7 @@
 package import Documents
 import Faults
 import Histories
+import Results
 import Timelines
 import Verdicts
 
@@ -16,7 +17,7 @@ extension SetReport {
         )
         let results = self.variants.flatMap { variant in
             variant.expectations.map {
-                [Cell(resultOf: $0)]
+                [Cell(resultOf: .init($0))]
                     + [
                         variant.name, "\($0.name)", "\($0.expected)", "\($0.observed)",
                         $0.status == .inconclusive ? $0.statement : $0.evidence,
@@ -130,7 +131,10 @@ extension SetReport {
                 )
             }
             let limits = variant.expectations.map {
-                ("\($0.name) \($0.expected)", JUnitDocument.Result($0, failure: $0.statement))
+                (
+                    "\($0.name) \($0.expected)",
+                    JUnitDocument.Result(.init($0), failure: $0.statement)
+                )
             }
             return (variant.name, runs + limits)
         }

@@ -1,4 +1,5 @@
 import Faults
+import Histories
 import TerminalText
 import Timelines
 import Verdicts

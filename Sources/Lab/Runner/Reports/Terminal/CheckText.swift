@@ -1,6 +1,8 @@
 import Basics
 import Checkers
 import Histories
+import Results
+import ResultText
 import Timelines
 package import Verdicts
 
@@ -18,15 +20,16 @@ package struct CheckText: Sendable {
     /// The counts, the checks and the verdict.
     package var text: String {
         guard self.isHeld else { return self.bareText }
-        return ([self.words.counts] + self.judgement.lines).joined(separator: "\n")
+        return ([self.words.counts] + self.judgement.result.lines).joined(separator: "\n")
     }
 
     /// The checkers' words, and what else is known of the history.
     private var bareText: String {
         let text = self.words.text
         let outcome = self.judgement.outcome
-        let findings = outcome.violations.filter { !text.contains($0.sentence) }
-        let doubts = outcome.undecided.map(\.sentence).filter { !text.contains($0) }
+        let stated = self.words.stated
+        let findings = outcome.violations.filter { !stated.violations.contains($0) }
+        let doubts = outcome.undecided.filter { !stated.undecided.contains($0) }.map(\.sentence)
         let others =
             findings.map { "invalid (\($0.name)): \($0.sentence)\n  \($0.detail)" }
             + doubts.map { "unknown: \($0)" }

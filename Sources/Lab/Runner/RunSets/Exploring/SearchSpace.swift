@@ -1,12 +1,13 @@
 import Basics
-import Platform
-import Launchers
-package import Experiments
-import Reports
 import ClusterCommands
 package import ClusterModel
 import Clusters
+package import Experiments
 package import Faults
+import Histories
+import Launchers
+import Platform
+import Reports
 import Verdicts
 package import Workloads
 import YAMLFiles

@@ -1,19 +1,16 @@
-import Faults
-import TerminalText
-import LabEvents
 import Assessments
-import Clusters
 import ClusterModel
-import Documents
+import Clusters
 package import Experiments
+import Faults
 import Histories
+import LabEvents
 package import Reports
-import Verdicts
+import Results
+import ResultText
 
-/// The result of a run in the terminal.
+/// The result of a run in the terminal, with the commands that follow from it.
 package struct RunOutcomeText {
-    private static let screenHeight = 24
-
     private let report: RunReport
     private let directory: RunDirectory
 
@@ -23,20 +20,12 @@ package struct RunOutcomeText {
     }
 
     /// One table of faults, the checks, the next commands and last the verdict.
-    ///
-    /// The facts of a violation name its faults, so they take the table's place if both do not fit a screen.
     package var short: String {
-        let judgement = self.report.judgement
-        let notes = self.isAssessment ? [] : self.report.tableNotes.map { "  \($0)" }
-        let findings = self.isAssessment ? [] : self.report.unstatedFindings.map { "  \($0)" }
-        let blocks = [
-            self.report.reviewLines, judgement.shortCheckLines + findings + judgement.shortRemarks,
-            self.remarks + self.commands + [judgement.sentence],
-        ]
-        let whole = Self.joined([self.tables(isDetailed: false) + notes] + blocks)
-        let height = TextWrap.wrapped(whole).count { $0 == "\n" } + 1
-        let canShorten = !judgement.explanations.isEmpty && self.report.hasPlainTables
-        return height > Self.screenHeight && canShorten ? Self.joined(blocks) : whole
+        self.terminal.short(
+            self.tables(isDetailed: false, notes: self.isAssessment ? [] : self.report.tableNotes),
+            areOptional: self.report.hasPlainTables,
+            observations: self.isAssessment ? [] : self.report.unstatedFindings
+        )
     }
 
     /// The same with all figures, and all evidence of a violation.
@@ -46,18 +35,23 @@ package struct RunOutcomeText {
             notes = [self.report.failuresNote].compactMap(\.self) + self.report.outageNotes
         }
         if !self.report.faults.isEmpty, let note = self.report.timesNote { notes.append(note) }
-        return Self.joined([
-            self.tables(isDetailed: true), self.report.reviewLines,
-            notes + self.remarks + self.commands, self.report.judgement.lines,
-        ])
+        return self.terminal.detailed(self.tables(isDetailed: true, notes: notes))
+    }
+
+    private var terminal: TerminalReport {
+        TerminalReport(
+            self.report.result,
+            answers: self.report.reviewLines,
+            closing: self.remarks + self.commands
+        )
     }
 
     private var isAssessment: Bool { self.report.assessment.review != nil }
 
     /// Those of an assessment would fill several screens.
-    private func tables(isDetailed: Bool) -> [String] {
-        guard !self.isAssessment else { return [] }
-        return self.report.terminalSections(isDetailed: isDetailed).flatMap(\.terminalLines)
+    private func tables(isDetailed: Bool, notes: [String]) -> TerminalReport.Tables {
+        let sections = self.isAssessment ? [] : self.report.terminalSections(isDetailed: isDetailed)
+        return TerminalReport.Tables(sections: sections, notes: notes)
     }
 
     private var remarks: [String] {
@@ -74,32 +68,25 @@ package struct RunOutcomeText {
     }
 
     private var commands: [String] {
-        let judgement = self.report.judgement
+        let result = self.report.result
         // The commands find a run in the default directory by its ID.
         let isListed = self.directory.path == ".tern/runs/\(self.report.details.id)"
         let run = ShellWord.line([isListed ? self.report.details.id : self.directory.path])
         var lines: [String] = []
-        if let story = judgement.explanations.first, !self.report.history.isOfExistingCluster {
-            let offset = max(0, story.focus - self.report.history.clock.origin)
-            let time = (offset + 500_000) / 1_000_000 * 1_000_000
+        if let explanation = result.explanations.first, !self.report.history.isOfExistingCluster {
+            let time = (explanation.focus + 500_000) / 1_000_000 * 1_000_000
             lines.append("logs    tern logs --run \(run) --at \(SpanText.print(time))")
         }
-        if judgement.remarks.contains(Judgement.shrinkAdvice) {
+        if result.remarks.contains(where: { $0.kind == .shrink }) {
             lines.append("shrink  tern shrink \(run)")
         }
         lines += [
             "report  \(self.directory.report)", "rerun   \(self.report.details.rerunCommand)",
         ]
-        if judgement.status == .inconclusive {
-            let section =
-                judgement.undecided.first.map { "#\($0.reason.rawValue.lowercased())" } ?? ""
+        if result.status == .inconclusive {
+            let section = result.doubts.first.map { "#\($0.reason.rawValue.lowercased())" } ?? ""
             lines.append("help    docs/lab/inconclusive.md\(section) in Tern's manual")
         }
         return lines
-    }
-
-    private static func joined(_ blocks: [[String]]) -> String {
-        blocks.map { $0.drop(while: \.isEmpty) }.filter { !$0.isEmpty }
-            .map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 }

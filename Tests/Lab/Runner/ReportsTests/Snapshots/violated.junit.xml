@@ -1,15 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="tern small" tests="6" failures="2" errors="0" time="6.200">
-  <testsuite name="expectations" tests="3" failures="2" errors="0" skipped="0" time="6.200">
+<testsuites name="tern small" tests="5" failures="1" errors="0" time="6.200">
+  <testsuite name="expectations" tests="2" failures="1" errors="0" skipped="0" time="6.200">
     <testcase classname="tern.small.expectations" name="linearizable yes" time="0">
       <failure message="A read missed an acknowledged write. Expected yes, observed no.
 Reproduce: tern run small --seed 7">A read missed an acknowledged write. Expected yes, observed no.
 Reproduce: tern run small --seed 7</failure>
     </testcase>
     <testcase classname="tern.small.expectations" name="writeOutage at most 3s" time="0"/>
-    <testcase classname="tern.small.expectations" name="stale-read" time="0">
-      <failure message="n1 answered a read with data older than an acknowledged write. The read of &lt;/script&gt;&lt;b&gt;&amp;&quot;&#39;|� at 5.950 s saw revision 42, although the write before it had returned with revision 46.">n1 answered a read with data older than an acknowledged write. The read of &lt;/script&gt;&lt;b&gt;&amp;&quot;&#39;|� at 5.950 s saw revision 42, although the write before it had returned with revision 46.</failure>
-    </testcase>
   </testsuite>
   <testsuite name="faults" tests="3" failures="0" errors="0" skipped="0" time="6.200">
     <testcase classname="tern.small.faults" name="#1 kill @leader → n1, before: process n1" time="0"/>

@@ -1,0 +1,105 @@
+import Checkers
+import Faults
+import Histories
+import LabEvents
+import Timelines
+
+/// Whether the members that should serve at the end of a run have answered.
+struct FinalReadReview {
+    private let course: RunCourse
+    private let model: any DataModel
+
+    init(of course: RunCourse, model: any DataModel) {
+        self.course = course
+        self.model = model
+    }
+
+    var result: CheckResult {
+        let replicas = self.unreadableReplicas
+        return CheckResult(
+            .finalReadsSucceeded,
+            doubts: [self.missingRead] + replicas.doubts,
+            remarks: replicas.remarks
+        )
+    }
+
+    /// Doubts a run in which an added member of a system never served the requests that its peers serve.
+    func addedMembers(after findings: Findings) -> CheckResult {
+        let hasRecovered = !findings.doubts.contains { $0.reason == .noRecovery }
+        return CheckResult(.addedMembersServed, doubts: hasRecovered ? [self.idleNewMember] : [])
+    }
+
+    /// The lack of a final read through a member from which the run demands progress.
+    private var missingRead: Undecided? {
+        let history = self.course.history
+        // `FinalAnswers` does this for an own workload.
+        guard !history.hasOwnWorkload, let plan = history.events(of: ProgressEvent.self).last?.event
+        else { return nil }
+        let start = history.events(of: RunPhase.self).last { $0.event == .final }?.time ?? .min
+        let label = history.labels.firstIndex(of: "final")
+        let served = history.operations.filter {
+            Int($0.label) == label && $0.outcome == .ok && $0.call >= start
+                && history.operationClass($0) == .read
+        }.map { Int($0.member) }
+        let unread = plan.members.filter {
+            history.members.firstIndex(of: $0).map(served.contains) != true
+        }
+        guard plan.needsOnlyOne ? served.isEmpty : !unread.isEmpty else { return nil }
+        let names = plan.needsOnlyOne ? "any endpoint" : unread.joined(separator: ", ")
+        return Undecided(.noFinalRead, "No final read succeeded through \(names).")
+    }
+
+    /// The members of a system that served reads at first, and fail their last final read.
+    ///
+    /// Each is a doubt, or a remark if it is excused.
+    private var unreadableReplicas: (doubts: [Undecided], remarks: [String]) {
+        let history = self.course.history
+        guard !history.hasEtcdAPI, !history.hasOwnWorkload,
+            let label = history.labels.firstIndex(of: "final")
+        else {
+            return ([], [])
+        }
+        var doubts: [Undecided] = []
+        var remarks: [String] = []
+        let finalReads = history.operations.filter { Int($0.label) == label && $0.member >= 0 }
+        for member in history.membersServingTogether(.read).sorted() {
+            let last = finalReads.last { history.members[Int($0.member)] == member }
+            guard let last, last.outcome != .ok else { continue }
+            let error = history.labels[Int(last.error)].escapingControls
+            let failure =
+                "\(member) served reads at first, but its final read ends with \"\(error)\"."
+            if self.course.faults.haveDamaged(member, at: last.call) {
+                remarks.append("\(failure) That is allowed, because the lab had damaged its files.")
+            } else if self.model.countsLostWrites {
+                doubts.append(Undecided(.noFinalRead, failure))
+            } else {
+                remarks.append(
+                    "\(failure) It may still have been loading its data, and this workload does not repeat the read."
+                )
+            }
+        }
+        return (doubts, remarks)
+    }
+
+    private var idleNewMember: Undecided? {
+        let history = self.course.history
+        let voters = self.course.timeline.voters(at: self.course.duration)
+        for wanted in [OperationClass.read, .write] {
+            for member in history.addedMembers(dueToServe: wanted)
+            where voters.contains(member) && !self.course.faults.haveDamaged(member, at: .max) {
+                let index = history.members.firstIndex(of: member)
+                let requests = history.operations.filter {
+                    Int($0.member) == index && history.operationClass($0) == wanted
+                }
+                guard let last = requests.last, !requests.contains(where: { $0.outcome == .ok })
+                else { continue }
+                let error = history.labels[Int(last.error)].escapingControls
+                return Undecided(
+                    .noRecovery,
+                    "\(member) was added, but unlike its peers it served no \(wanted); the last ended with \"\(error)\"."
+                )
+            }
+        }
+        return nil
+    }
+}

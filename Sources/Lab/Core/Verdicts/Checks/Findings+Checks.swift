@@ -1,0 +1,106 @@
+import Checkers
+import Faults
+import Histories
+import LabEvents
+import Timelines
+
+extension Findings {
+    /// Runs all checks of a run. Those of a later group read the findings of the earlier ones.
+    init(
+        of course: RunCourse,
+        held expectations: Expectations,
+        model: any DataModel,
+        data: DataCheck,
+        known: CheckOutcome
+    ) {
+        let operations = OperationReview(data, in: course, held: expectations)
+        let results = expectations.results(of: data, model: model, course: course)
+            .map(operations.weighed)
+        let finalReads = FinalReadReview(of: course, model: model)
+        var findings = Findings(
+            course.ownChecks + course.memberChecks + [
+                CheckResult(.nothingKnown, known), operations.result, finalReads.result,
+                LeaderReview(course: course).result(beside: results),
+                CheckResult(
+                    .holdersWereExclusive,
+                    violations: [expectations.exclusive ? course.exclusivity.violation : nil]
+                ),
+            ]
+        )
+        findings = findings.adding([finalReads.addedMembers(after: findings)])
+
+        let isViolated = findings.status == .violated || results.contains { $0.status == .violated }
+        let size = LoadSize(of: course.history, least: expectations.operationsMin)
+        // Without any answer, each expectation would only repeat the doubt about the load.
+        let hasAnswers = data.results.sweep.ok > 0 || expectations.operationsMin == 0
+        let checks = results.enumerated().map { position, result in
+            CheckResult(
+                result.reconciled(with: findings),
+                position: position,
+                doubt: hasAnswers ? result.doubt : nil
+            )
+        }
+        self = findings.adding(checks + [size.result(isViolated: isViolated)])
+    }
+}
+
+extension RunCourse {
+    /// The checks of the lab itself: its delays, its faults and its record.
+    fileprivate var ownChecks: [CheckResult] {
+        let effects = FaultEffects(self.faults)
+        let pauses = PauseReview(of: self)
+        return self.probeChecks + [
+            CheckResult(.runFinished, doubts: [self.isUnfinished ? .unfinished : nil]),
+            CheckResult(
+                .nothingRecorded,
+                violations: self.history.events(of: Violation.self).map(\.event),
+                doubts: self.history.events(of: Undecided.self).map(\.event)
+            ),
+            CheckResult(.historyIsWhole, doubts: [self.doubtAboutEnd]),
+            CheckResult(.pausesHeld, doubts: pauses.undecided, remarks: pauses.remarks),
+            CheckResult(.stepsActed, remarks: effects.remarks),
+            CheckResult(.someStepActed, doubts: [effects.doubt]),
+        ]
+    }
+
+    /// The checks that need neither a checker nor a whole history.
+    var probeChecks: [CheckResult] {
+        let failures = self.faults.map { fault in
+            fault.complaint.map {
+                Undecided(fault.outcome == .notHealed ? .faultNotHealed : .faultNotVerified, $0)
+            }
+        }
+        return [
+            CheckResult(.labWasOnTime, doubts: [self.longDelay]),
+            CheckResult(.probesPassed, doubts: failures),
+        ]
+    }
+
+    /// The checks of the members that apply whatever a run expects.
+    fileprivate var memberChecks: [CheckResult] {
+        let crashes = CrashReview(of: self)
+        let startLimits = StartLimitReview(of: self)
+        return [
+            CheckResult(.noCrash, crashes.outcome, remarks: crashes.remarks),
+            CheckResult(
+                .unitsKeptStarting,
+                doubts: [startLimits.doubt],
+                remarks: startLimits.remarks
+            ),
+            CheckResult(.membersAgree, violations: [AgreementChecker.difference(in: self)]),
+        ]
+    }
+
+    /// A file that was cut off lacks its last events, which include the crashes.
+    private var doubtAboutEnd: Undecided? {
+        if self.history.isTruncated {
+            return Undecided(
+                .incompleteHistory,
+                "The last line of the history is truncated and was ignored."
+            )
+        }
+        // An unfinished run has this doubt already.
+        guard self.history.lacksEnd, !self.isUnfinished else { return nil }
+        return Undecided(.incompleteHistory, "The end of the history is missing.")
+    }
+}
