@@ -379,11 +379,10 @@ let package = Package(
             "Lab/Runner/Runs",
             [
                 "Assessments", "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters",
-                "Diagnostics", "Disks", "Documents", "EtcdAPI", "EtcdClient", "Experiments",
-                "Faults", "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform",
-                "Launchers", "Platform", "Reports", "Results", "ResultText", "Supervision",
-                "TerminalText", "Timelines", "TLS", "Verdicts", "WorkloadMessages", "Workloads",
-                nioHTTP,
+                "Diagnostics", "Disks", "EtcdAPI", "EtcdClient", "Experiments", "Faults",
+                "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform", "Launchers",
+                "Platform", "Reports", "Results", "ResultText", "Supervision", "TerminalText",
+                "Timelines", "TLS", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         unoptimised(

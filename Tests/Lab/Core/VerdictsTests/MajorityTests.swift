@@ -210,6 +210,7 @@ private struct Kills {
         expectations.operationsMin = 100
         let judgement = Judgement(of: history, held: expectations)
         expectWording([judgement.evidence], "evidence")
+        #expect(judgement.remarks.contains { $0.hasPrefix("etcd allows stale serializable reads") })
         #expect(judgement.doubts == [], "a violation needs no minimum of operations")
     }
 

@@ -38,7 +38,7 @@ package struct RunReport: Sendable {
 
     package let judgement: Judgement
     /// The verdict and its evidence, from which every form is rendered.
-    package let result: RunResult
+    package var result: RunResult
     package private(set) var details: RunDetails
     package let assessment: Assessment
     let clock: LoadClock

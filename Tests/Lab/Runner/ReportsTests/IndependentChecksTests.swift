@@ -1,0 +1,133 @@
+import Basics
+import Checkers
+import Documents
+import Histories
+import Reports
+import ResultText
+import Results
+import Testing
+import Verdicts
+
+/// Neither the order of the checks nor their wording decides anything.
+@Suite struct IndependentChecksTests {
+    enum Run: CaseIterable {
+        case holds, lostWrite, exceededLimits, crashesAndLoss, doubts
+
+        var status: RunStatus {
+            switch self {
+            case .holds: .holds
+            case .doubts: .inconclusive
+            case .lostWrite, .exceededLimits, .crashesAndLoss: .violated
+            }
+        }
+
+        var judgement: Judgement {
+            var expectations = Expectations()
+            expectations.lostAcks = nil
+            var known = CheckOutcome()
+            switch self {
+            case .holds, .lostWrite: break
+            case .exceededLimits: (expectations.writeOutage, expectations.newLeaderWithin) = (1, 1)
+            case .crashesAndLoss:
+                known.violations = ["n1", "n2"].map {
+                    Violation(.memberCrash, sentence: "\($0) died.")
+                }
+                known.undecided = [Undecided(.environment, "The disk was full.")]
+            case .doubts:
+                (expectations.progress, expectations.operationsMin) = (true, 1_000_000)
+                expectations.lostAcks = 0
+                known.undecided = ["n1", "n2"].map { Undecided(.environment, "\($0) had no port.") }
+            }
+            let hasLoss = [.lostWrite, .crashesAndLoss].contains(self)
+            let history = SmallRun.report(hasLoss ? .violated : .holds).history
+            return Judgement(of: history, held: expectations, known: known)
+        }
+    }
+
+    /// The terminal's two forms, and all files.
+    private func texts(of report: RunReport) -> [String] {
+        let terminal = TerminalReport(report.result, answers: [], closing: [])
+        return [terminal.short(.init(), areOptional: false, observations: [])]
+            + [terminal.detailed(.init())] + ReportForm.allCases.map(report.text)
+    }
+
+    @Test(arguments: Run.allCases)
+    func `shuffled checks give the same status and the same reports`(_ run: Run) {
+        let judgement = run.judgement
+        #expect(judgement.status == run.status)
+        let expected = self.texts(of: RunReport(judgement, details: RunDetails()))
+        var random = SeededRandom(seed: 1)
+        for _ in 0..<5 {
+            let checks = judgement.findings.checks.shuffled(using: &random)
+            let shuffled = Judgement(judgement, findings: Findings(checks))
+            #expect(shuffled.status == run.status)
+            #expect(self.texts(of: RunReport(shuffled, details: RunDetails())) == expected)
+        }
+    }
+
+    @Test(arguments: Run.allCases)
+    func `one word for every finding changes no status`(_ run: Run) {
+        let checks = run.judgement.findings.checks
+        let reworded = checks.map { check in
+            var check = check
+            check.expectation?.sentence = "word"
+            for index in check.violations.indices { check.violations[index].sentence = "word" }
+            for index in check.doubts.indices { check.doubts[index].sentence = "word" }
+            return check
+        }
+        #expect(reworded.map(\.status) == checks.map(\.status))
+        #expect(Findings(reworded).status == run.status)
+    }
+
+    /// A renderer that compared sentences would print equal ones less often than different ones.
+    @Test(arguments: Run.allCases)
+    func `one word for every sentence changes the structure of no report`(_ run: Run) {
+        let report = RunReport(run.judgement, details: RunDetails())
+        var (same, different) = (report, report)
+        var count = 1_000
+        same.result.reword { "word1000" }
+        different.result.reword {
+            count += 1
+            return "word\(count)"
+        }
+        let texts = self.texts(of: same)
+        #expect(texts.allSatisfy { $0.contains("word1000") || run == .holds })
+        #expect(
+            self.texts(of: different).map { $0.replacing(/word\d{4}/, with: "word1000") } == texts
+        )
+    }
+
+    @Test func `a finding that a check states is printed once, and any other has its own line`() {
+        let lines = Run.crashesAndLoss.judgement.result.lines.filter { $0.hasPrefix("  FAIL") }
+        #expect(lines.count == 2)
+        #expect(lines.last == "  FAIL n1 died.")
+    }
+}
+
+extension RunResult {
+    /// Replaces every sentence that is not empty.
+    fileprivate mutating func reword(_ word: () -> String) {
+        func replace(_ text: inout String) { if !text.isEmpty { text = word() } }
+        func replaceAll(_ texts: inout [String]) { texts = texts.map { _ in word() } }
+        replace(&self.headline)
+        replaceAll(&self.summary)
+        replaceAll(&self.caveats)
+        for index in self.checks.indices {
+            replace(&self.checks[index].text)
+            replace(&self.checks[index].statement)
+            replace(&self.checks[index].detail)
+        }
+        for index in self.violations.indices {
+            replace(&self.violations[index].sentence)
+            replace(&self.violations[index].detail)
+            replaceAll(&self.violations[index].detailLines)
+            replaceAll(&self.violations[index].witnessLines)
+        }
+        for index in self.explanations.indices {
+            replace(&self.explanations[index].title)
+            replaceAll(&self.explanations[index].notes)
+        }
+        for index in self.doubts.indices { replace(&self.doubts[index].sentence) }
+        for index in self.remarks.indices { replace(&self.remarks[index].text) }
+    }
+}
