@@ -25,7 +25,7 @@ FAULTS: dict[str, Document] = {
 
 def cluster(switch: str) -> Document:
     python = [sys.executable, "-BS"]
-    service = {
+    service: Document = {
         "name": "db",
         "command": [*python, "server.py", f"--switch={switch}"],
         "ready": {"output": "listening"},
@@ -34,6 +34,7 @@ def cluster(switch: str) -> Document:
     }
     if switch == "self-fencing":
         service["restart"] = "on-failure"
+        service["exits"] = [{"status": 1, "when": "cutOff"}]
     system = {"name": "toy", "directory": str(FOLDER), "client": [*python, "client.py"], "services": [service]}
     return {"apiVersion": "tern/v1", "kind": "Cluster", "name": "toy", "system": system}
 

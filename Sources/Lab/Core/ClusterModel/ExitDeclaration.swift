@@ -29,6 +29,9 @@ package struct ExitDeclaration: Codable, Hashable, Sendable {
     /// The statuses with which a shell reports a signal.
     package static let signalStatuses: ClosedRange<Int32> = 129...192
 
+    /// In these a crash is as likely as an intended exit, so a default can only leave the exit undecided.
+    package static let situationsToDeclare: [ExitSituation] = [.cutOff, .deposed]
+
     /// The declaration of a service that has none of its own.
     package static let system = Self([
         Rule([.error], when: [.stopped, .cutOff, .removed, .deposed, .diskError]),
@@ -55,6 +58,12 @@ package struct ExitDeclaration: Codable, Hashable, Sendable {
             rule.situations.contains(situation) && (rule.allowsPanics || !isPanic)
                 && rule.statuses.contains { $0.includes(status) }
         }
+    }
+
+    package func removing(_ situations: [ExitSituation]) -> Self {
+        var rules = self.rules
+        for index in rules.indices { rules[index].situations.removeAll(where: situations.contains) }
+        return Self(rules.filter { !$0.situations.isEmpty })
     }
 
     /// The key as it would stand in a cluster file, on one line.

@@ -32,7 +32,9 @@ package struct CrashReport: Sendable, Hashable {
             self.signal = Self.signal(caughtIn: lines[cause])
         } else if let cause = lines.lastIndex(where: Self.beginsSwiftReport) {
             (self.cause, self.isAlwaysFatal) = (cause, true)
-        } else if let cause = Self.python(lines) ?? Self.java(lines) ?? Self.rust(lines) {
+        } else if let cause = PythonReport.cause(atEndOf: lines, status: status)
+            ?? Self.java(lines) ?? Self.rust(lines)
+        {
             self.cause = cause
         } else {
             return nil
@@ -72,15 +74,6 @@ package struct CrashReport: Sendable, Hashable {
         let words = line.split(separator: " ", maxSplits: 2)
         return words.count == 3 && words[0].hasSuffix(":") && words[0].contains(".swift:")
             && ["Fatal", "Precondition"].contains(words[1])
-    }
-
-    /// Indented frames, and then the exception.
-    private static func python(_ lines: [String]) -> Int? {
-        let frames = lines.dropLast().reversed().prefix { $0.hasPrefix("  ") }
-        let isReport =
-            frames.contains { $0.hasPrefix("  File \"") }
-            && !(lines.last ?? " ").prefix { $0 != ":" }.contains(" ")
-        return isReport ? lines.count - 1 : nil
     }
 
     private static func java(_ lines: [String]) -> Int? {

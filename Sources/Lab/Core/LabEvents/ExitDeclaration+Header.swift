@@ -3,16 +3,22 @@ package import Histories
 
 /// In a history's header, a declaration has a word for each rule, or is `none`.
 ///
-///     "exits.db":"3:cutOff,deposed 1,2:diskError:panics"
+///     "exits.db":"3:cutOff,deposed 1,2:diskError:panics","declaresExits.db":"yes"
 extension ExitDeclaration {
-    /// The header field of a service, or that of the members of the cluster's own store.
-    package func field(forService service: String?) -> LabEvent.Field {
+    /// The header fields of a service, or those of the members of the cluster's own store.
+    ///
+    /// - Parameters:
+    ///   - service: Nil for the store.
+    ///   - isDeclared: Whether the user wrote it, even if it equals the default.
+    package func fields(forService service: String?, isDeclared: Bool) -> [LabEvent.Field] {
         let words = self.rules.map {
             $0.statuses.map(\.word).joined(separator: ",") + ":"
                 + $0.situations.map(\.rawValue).joined(separator: ",")
                 + ($0.allowsPanics ? ":panics" : "")
         }
-        return LabEvent.Field(HeaderKey.exits(ofService: service), words.headerValue ?? "none")
+        let field = LabEvent.Field(HeaderKey.exits(ofService: service), words.headerValue ?? "none")
+        let mark = LabEvent.Field(HeaderKey.declaresExits(ofService: service), "yes")
+        return isDeclared ? [field, mark] : [field]
     }
 
     /// Nil if the field has an unknown word.
@@ -31,6 +37,12 @@ extension ExitDeclaration {
     }
 }
 
+extension HeaderKey {
+    fileprivate static func declaresExits(ofService service: String?) -> String {
+        service.map { "declaresExits.\($0)" } ?? "declaresExits"
+    }
+}
+
 extension History {
     /// The recorded declaration of a service, or of the store, or else the shipped one; nil if it cannot be read.
     package func exitDeclaration(ofService service: String?) -> ExitDeclaration? {
@@ -43,5 +55,17 @@ extension History {
         let entries = self.events(of: RosterEvent.self).flatMap(\.event.entries)
         let hasProfile = self.hasEtcdAPI && !entries.contains(where: \.isBuiltInStore)
         return .store(hasDependencies: hasProfile && !self.dependencies.isEmpty)
+    }
+
+    /// Whether the user declared the exits of a service, or of the store.
+    ///
+    /// Before version 12, only a difference from the default shows that.
+    package func declaresExits(ofService service: String?) -> Bool {
+        let mark = HeaderKey.declaresExits(ofService: service)
+        let defaults: [ExitDeclaration?] =
+            service == nil
+            ? [.store(hasDependencies: false), .store(hasDependencies: true)] : [.system]
+        return self.header.contains { $0.name == mark }
+            || !defaults.contains(self.exitDeclaration(ofService: service))
     }
 }

@@ -27,6 +27,50 @@ import Testing
     ])
     func `alarming words are no report`(text: String) { #expect(self.report(text) == nil) }
 
+    private static let uncaught = """
+        Traceback (most recent call last):
+          File "a.py", line 9, in <module>
+            main()
+          File "a.py", line 5, in main
+            assert same, difference
+        AssertionError: log mismatch at index 7
+        """
+
+    @Test(arguments: [
+        "expected term 3, found term 2", "DETAIL: the key exists\n  indented\n[SQL: insert]",
+        "sys:1: RuntimeWarning: coroutine 'serve' was never awaited",
+    ])
+    func `an uncaught exception of Python may have further lines`(rest: String) {
+        #expect(self.report("\(Self.uncaught)\n\(rest)", status: 1)?.cause == 5)
+    }
+
+    @Test func `an exception that Python's program has logged and survived is no report`() {
+        let caught = Self.uncaught.replacing("<module>", with: "serve")
+        #expect(self.report(caught + "\nlost the quorum", status: 1) == nil)
+        #expect(self.report(Self.uncaught + "\nlost the quorum", status: 3) == nil)
+        #expect(self.report(Self.uncaught + "\n2027-01-05 10:00:01,2 leaving", status: 1) == nil)
+        let later = String(repeating: "\nserved a request", count: 50)
+        #expect(self.report(Self.uncaught + later, status: 1) == nil)
+    }
+
+    @Test(arguments: ["", "\nTask was destroyed but it is pending!"])
+    func `the cause in a task group is its first exception`(rest: String) {
+        let text = """
+            ready
+              + Exception Group Traceback (most recent call last):
+              |   File "a.py", line 9, in <module>
+              |     asyncio.run(main())
+              | ExceptionGroup: unhandled errors in a TaskGroup (1 sub-exception)
+              +-+---------------- 1 ----------------
+                | Traceback (most recent call last):
+                |   File "a.py", line 3, in follow
+                |     raise KeyError(7)
+                | KeyError: 7
+                +------------------------------------
+            """
+        #expect(self.report(text + rest, status: 1)?.cause == 9)
+    }
+
     @Test func `a signal that Go has caught is known`() {
         let text = "SIGSEGV: segmentation violation\nPC=0x4 m=0\ngoroutine 0 [idle]:\nrax    0x0"
         #expect(self.report(text)?.signal == 11)

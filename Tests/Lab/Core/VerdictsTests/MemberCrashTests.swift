@@ -205,6 +205,71 @@ import Verdicts
         #expect(verdict.remarks.contains { $0.hasPrefix("n1 exited with status 2") })
     }
 
+    @Test(
+        arguments: [
+            ("n1", 4_500, true), ("n1", 5_100, true), ("n1", 3_000, false), ("n1", 6_000, false),
+            ("n2", 4_500, false),
+        ] as [(String, Int64, Bool)]
+    )
+    func `only a recorded interruption just before a crash leaves it undecided`(
+        member: String,
+        milliseconds: Int64,
+        isUndecided: Bool
+    ) throws {
+        let event = InterruptedCallEvent(member: member).event(at: milliseconds * 1_000_000)
+        let verdict = try self.judge(
+            .segfault,
+            0...5,
+            under: "clock n2 +1s",
+            beside: [event],
+            system: "toy"
+        ) { $0.log = ["debug: EINTR"] }
+        #expect(verdict.outcome.violations.isEmpty == isUndecided)
+        #expect(verdict.undecided.map(\.reason).contains(.environment) == isUndecided)
+    }
+
+    @Test(arguments: [("n1", 0), ("n2", 1)])
+    func `a jump that missed a part of one member excuses no other`(
+        missed: String,
+        violations: Int
+    ) throws {
+        let gap = ProbeResult(
+            phase: .after,
+            name: "clock \(missed)",
+            passed: true,
+            mark: .partialJump
+        )
+        let verdict = try self.judge(.segfault, 0...11, under: "clock n1 n2 +1s", probes: [gap])
+        #expect(verdict.outcome.violations.count == violations)
+    }
+
+    @Test(
+        arguments: [
+            ("kill n1", .refusal, 20...21, #"during its restart in the step "kill n1""#),
+            ("kill n1", .refusal, 20...50, #"during its restart in the step "kill n1""#),
+            ("stop n1", .error, 20...22, #"soon after its restart in the step "stop n1""#),
+            ("restart n1", .refusal, 12...21, #"during its restart in the step "restart n1""#),
+            ("upgrade n1", .refusal, 12...21, #"during its restart in the step "upgrade n1""#),
+            ("upgrade n1", .panic, 0...13, #"during "upgrade n1""#),
+            ("kill n1", .error, 20...50, "while no fault was active on it"),
+            ("kill n2", .refusal, 20...21, "while no fault was active on it"),
+            ("pause n1", .refusal, 20...21, "while no fault was active on it"),
+        ] as [(String, Exit, ClosedRange<Int64>, String)]
+    )
+    func `a crash during a restart belongs to the step of that restart`(
+        fault: String,
+        exit: Exit,
+        life: ClosedRange<Int64>,
+        clause: String
+    ) throws {
+        let verdict = try self.judge(exit, life, under: fault)
+        #expect(
+            verdict.outcome.violations.map(\.sentence) == [
+                "n1 crashed with exit status 2 \(clause)."
+            ]
+        )
+    }
+
     @Test func `a log excuses no fatal signal`() throws {
         let verdict = try self.judge(.segfault, 0...1) { $0.machineError = "out of memory" }
         #expect(verdict.status == .violated)

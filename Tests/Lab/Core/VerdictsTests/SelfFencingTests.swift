@@ -200,6 +200,77 @@ import Verdicts
         #expect(connected.status == .violated && !connected.remarks.joined().contains("exits:"))
     }
 
+    /// db1 leads, and exits with each status in turn from 11 s on.
+    private func judge(
+        _ statuses: [Int32] = [1],
+        under fault: String,
+        header: [LabEvent.Field] = [],
+        wasStopped: Bool = false
+    ) throws -> Judgement {
+        let crashes = zip(Int64(11)..., statuses).map { second, status in
+            var crash = MemberCrash(member: "db1")
+            (crash.exitStatus, crash.log) = (status, ["FATAL: promotion failed"])
+            crash.sent = wasStopped ? .init(signal: 15, time: 10 * Self.second) : nil
+            return crash.event(at: second * Self.second)
+        }
+        let leader = LeaderEvent(member: "db1", term: 1).event(at: 0)
+        var history = try self.history(under: fault, [leader] + crashes)
+        history.header += header
+        return Judgement(of: history, held: .unspoken)
+    }
+
+    @Test(arguments: ["isolate db1", "kill db2,db3", "pause db1", "move-leader db2"])
+    func `an exit of a member that was cut off or deposed needs the user's declaration`(
+        fault: String
+    ) throws {
+        for isDeclared in [nil, false, true] as [Bool?] {
+            let header = isDeclared.map {
+                ExitDeclaration.system.fields(forService: "db", isDeclared: $0)
+            }
+            let verdict = try self.judge(under: fault, header: header ?? [])
+            let doubts = verdict.undecided.filter { $0.reason == .undeclaredExit }
+            #expect(verdict.outcome.violations.isEmpty)
+            #expect(doubts.count == (isDeclared == true ? 0 : 1))
+            #expect(doubts.allSatisfy { $0.sentence.contains("FATAL: promotion failed") })
+        }
+    }
+
+    @Test func `an older history shows a declaration by its difference from the default`() throws {
+        let verdict = try self.judge(under: "isolate db1", header: [.init("exits.db", "1:cutOff")])
+        #expect(!verdict.undecided.map(\.reason).contains(.undeclaredExit))
+    }
+
+    @Test func `the default still excuses a member that was also told to stop`() throws {
+        let verdict = try self.judge(under: "isolate db1", wasStopped: true)
+        #expect(!verdict.undecided.map(\.reason).contains(.undeclaredExit))
+    }
+
+    @Test func `one declaration covers all exits of a service, and no others`() throws {
+        let statuses: [Int32] = [1, 3, 1, 134]
+        let verdict = try self.judge(statuses, under: "isolate db1")
+        #expect(verdict.undecided.count { $0.reason == .undeclaredExit } == 2)
+        let advised = ExitDeclaration(
+            [
+                .init([.error], when: [.stopped, .removed, .diskError]),
+                .init([.any], when: [.damagedFiles], panics: true),
+            ] + [1, 3, 134].map { ExitDeclaration.Rule([.number($0)], when: [.cutOff]) }
+        )
+        let advice = verdict.remarks.filter { $0.contains("exits:") }
+        #expect(advice.map { $0.hasSuffix(advised.yaml) } == [true])
+        let header = advised.fields(forService: "db", isDeclared: true)
+        let again = try self.judge(statuses, under: "isolate db1", header: header)
+        #expect(again.outcome.violations.isEmpty)
+        #expect(!again.undecided.map(\.reason).contains(.undeclaredExit))
+    }
+
+    @Test(arguments: [true, false])
+    func `a store that exits without its dependency needs a declaration too`(isDeclared: Bool) {
+        var history = History()
+        history.header = ExitDeclaration.store(hasDependencies: true)
+            .fields(forService: nil, isDeclared: isDeclared)
+        #expect(history.declaresExits(ofService: nil) == isDeclared)
+    }
+
     @Test func `a possible cut is no doubt for a member that may not exit when it is cut off`()
         throws
     {
@@ -217,7 +288,10 @@ import Verdicts
     @Test(arguments: [ExitDeclaration.system, .store(hasDependencies: true), ExitDeclaration([])])
     func `a declaration is read from the header as it was written`(_ declaration: ExitDeclaration) {
         var history = History()
-        history.header = [declaration.field(forService: "db"), declaration.field(forService: nil)]
+        history.header = ["db", nil].flatMap {
+            declaration.fields(forService: $0, isDeclared: true)
+        }
+        #expect(history.declaresExits(ofService: "db") && history.declaresExits(ofService: nil))
         #expect(history.exitDeclaration(ofService: "db") == declaration)
         #expect(history.exitDeclaration(ofService: nil) == declaration)
     }
@@ -231,7 +305,7 @@ import Verdicts
             ("remove db1", "db1", nil, true),
         ] as [(String, String, String?, Bool)]
     )
-    func `the default excuses no panic, but the orderly exit of a deposed or removed member`(
+    func `by default a panic is a crash, but not the orderly exit of a deposed or removed member`(
         fault: String,
         member: String,
         panic: String?,

@@ -74,7 +74,7 @@ extension ReviewEvidence {
         // These concern only the times, or their own step or check.
         let limited: [Undecided.Reason] = [
             .harnessDelay, .faultNotInjected, .faultNotVerified, .faultNotHealed, .noRecovery,
-            .expectation, .possibleSelfFencing,
+            .expectation, .possibleSelfFencing, .undeclaredExit,
         ]
         let isSound = self.judgement.undecided.allSatisfy { limited.contains($0.reason) }
         return isSound ? nil : "The run could not be checked completely."

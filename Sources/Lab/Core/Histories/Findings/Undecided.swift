@@ -7,6 +7,8 @@ public struct Undecided: Hashable, Sendable {
         case faultNotInjected, faultNotVerified, faultNotHealed, noRecovery
         /// A member exited under a fault that may or may not have cut it off.
         case possibleSelfFencing
+        /// A member exited when it was cut off or deposed, and the user has not declared that it does.
+        case undeclaredExit
         /// An expectation lacks evidence.
         case expectation
         /// The machine, a dependency or an external process disturbed the run.

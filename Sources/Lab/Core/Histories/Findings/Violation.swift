@@ -121,7 +121,7 @@ public struct Violation: Hashable, Sendable {
     /// The member and the time of a violation that no operation shows.
     package var member: String?
     package var time: Int64?
-    /// For two leaders, the time of the first one's claim.
+    /// For two leaders, the time of the first one's claim; for a crash, the start of the step that it followed.
     package var since: Int64?
     /// The operation whose response broke the guarantee, and the sentence without its member's name.
     package var response: (operation: OperationID, predicate: String)? {

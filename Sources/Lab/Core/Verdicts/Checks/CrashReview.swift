@@ -7,23 +7,41 @@ import Timelines
 
 /// Holds each crash of a run to its member's declaration of exits; see `docs/lab/rules.md#exits`.
 struct CrashReview {
+    private struct UndeclaredExit: Hashable {
+        let member: String
+        let status: Int32
+        let situation: ExitSituation
+    }
+
     /// A line of a JSON log can hold a whole stack trace.
     private static let quoteMax = 200
+    /// The times, relative to an exit and in nanoseconds, of the interrupted calls that may have caused it.
+    ///
+    /// The lab notices an interruption only at the member's next call.
+    private static let interruptionOffsets: ClosedRange<Int64> = -1_000_000_000...200_000_000
 
     private(set) var outcome = CheckOutcome()
     /// The crashes that are no violation, and the declarations that would excuse the others.
     private(set) var remarks: [String] = []
     /// The subjects of the remarks, because a member in a crash loop says the same each time.
     private var named: Set<String> = []
+    /// The same for the doubts about undeclared exits.
+    private var doubted: Set<UndeclaredExit> = []
+    private var advice = ExitAdvice()
 
     private let course: RunCourse
     private let services: MemberServices
     private let cutOff: CutOff
+    private let interruptions: [String: [(time: Int64, event: InterruptedCallEvent)]]
 
     init(of course: RunCourse) {
         self.course = course
         self.services = MemberServices(in: course.history)
         self.cutOff = CutOff(in: course.history, faults: course.faults)
+        self.interruptions = Dictionary(
+            grouping: course.history.events(of: InterruptedCallEvent.self),
+            by: \.event.member
+        )
         // A run can end in its setup. Other histories have no phases.
         let hasSetup = course.timeline.start(of: .setup) != nil
         let load = course.timeline.start(of: .load) ?? (hasSetup ? .max : .min)
@@ -50,6 +68,7 @@ struct CrashReview {
                 self.judge(crash, status: status, at: time, hasCrashEvent: false)
             }
         }
+        self.remarks += self.advice.remarks
         self.outcome.append(CheckOutcome(undecided: course.membersLeftDown(self.services)))
     }
 
@@ -69,14 +88,27 @@ struct CrashReview {
         func allows(_ situation: ExitSituation) -> Bool {
             declaration.allows(status: status, isPanic: crash.isPanic, when: situation)
         }
+        let toDeclare =
+            self.course.history.declaresExits(ofService: service)
+            ? [] : ExitDeclaration.situationsToDeclare
+        func advise(_ situation: ExitSituation) {
+            let excused = declaration.removing(toDeclare)
+            self.advice.add(
+                crash,
+                status: status,
+                when: situation,
+                service: service,
+                excused: excused
+            )
+        }
         let seen = ExitCircumstances(of: crash, at: time, in: self.course, self.cutOff)
-        if let situation = seen.situations.last(where: allows) {
+        if let situation = seen.situations.last(where: { allows($0) && !toDeclare.contains($0) }) {
             // `RunCourse.exits` lacks the exits after a signal.
             self.name(crash, at: time, because: situation.clause, always: situation == .stopped)
-        } else if self.hasClockFilter, crash.log.contains(where: Self.namesInterruption) {
+        } else if self.followsInterruption(crash, at: time) {
             self.outcome.doubt(
                 .environment,
-                "\(member) ended after an interrupted system call, which the lab's interception of clocks can cause."
+                "\(member) ended with \(crash.exitText) just after a signal had interrupted a system call that the lab intercepts; see logs/\(member).log."
             )
             self.name(crash, at: time, because: "the lab may have caused it")
         } else if let error = crash.machineError, !ExitDeclaration.signalStatuses.contains(status),
@@ -84,16 +116,19 @@ struct CrashReview {
         {
             self.outcome.doubt(.environment, "\(member) exited with \"\(error)\".")
             self.name(crash, at: time, because: "the cause is in the machine")
+        } else if let situation = seen.situations.last(where: allows) {
+            self.doubtUndeclared(crash, status: status, when: situation, at: time)
+            advise(situation)
         } else if seen.possible.contains(where: allows) {
             self.outcome.doubt(
                 .possibleSelfFencing,
                 "\(member) exited at \(self.course.clock.moment(time)), when losses or delays may have cut it off; see logs/\(member).log."
             )
             self.name(crash, at: time, because: "it may have been cut off")
-        } else if let jump = self.partialJump(of: member, before: time) {
+        } else if let step = self.misleadingStep(of: member, before: time) {
             self.outcome.doubt(
                 .environment,
-                "\(member) ended with \(crash.exitText) after \"\(jump.fault)\", which did not reach all of it."
+                "\(member) ended with \(crash.exitText) after \"\(step.fault)\", which differed from a real one."
             )
             self.name(crash, at: time, because: "the lab may have caused it")
         } else if !hasCrashEvent {
@@ -104,32 +139,40 @@ struct CrashReview {
             self.name(crash, at: time, because: "the history lacks its circumstances")
         } else {
             self.outcome.violations.append(self.finding(crash, at: time))
-            guard let situation = seen.situations.last, self.services.canDeclareExits(of: member)
-            else { return }
-            var wider = declaration
-            wider.rules.append(.init([.number(status)], when: [situation], panics: crash.isPanic))
-            guard self.named.insert("\(service ?? "") \(wider.yaml)").inserted else { return }
-            self.remarks.append(
-                "If \(member) exits like this on purpose, declare that in the cluster file: \(wider.yaml)"
-            )
+            if let situation = seen.situations.last, self.services.canDeclareExits(of: member) {
+                advise(situation)
+            }
         }
     }
 
-    /// A timer that stayed on the true clock can fire at once, as no real jump would make it.
-    private func partialJump(of member: String, before time: Int64) -> FaultRecord? {
-        self.course.faults.first {
-            !$0.gapsOfJump.isEmpty && $0.hit.contains(member) && $0.requestedStart <= time
+    private mutating func doubtUndeclared(
+        _ crash: MemberCrash,
+        status: Int32,
+        when situation: ExitSituation,
+        at time: Int64
+    ) {
+        let exit = UndeclaredExit(member: crash.member, status: status, situation: situation)
+        guard self.doubted.insert(exit).inserted else { return }
+        let event =
+            situation == .deposed ? "handing over the leadership" : "losing contact with others"
+        let words = (crash.firstLine ?? crash.log.last)?.prefix(Self.quoteMax)
+        let quote = words.map { " (\"\($0)\")" } ?? ""
+        self.outcome.doubt(
+            .undeclaredExit,
+            "\(crash.member) ended with \(crash.exitText) at \(self.course.clock.moment(time)) after \(event)\(quote). It may have crashed, because no such exit is declared; see logs/\(crash.member).log."
+        )
+    }
+
+    /// For example, a timer that stayed on the true clock can fire at once, as no real jump would make it.
+    private func misleadingStep(of member: String, before time: Int64) -> FaultRecord? {
+        self.course.faults.first { $0.mayHaveMisled(member) && $0.requestedStart <= time }
+    }
+
+    /// An intercepted call can fail with EINTR, even one that the kernel never interrupts.
+    private func followsInterruption(_ crash: MemberCrash, at time: Int64) -> Bool {
+        self.interruptions[crash.member, default: []].contains {
+            $0.time >= crash.startedAt ?? .min && Self.interruptionOffsets.contains($0.time - time)
         }
-    }
-
-    /// A signal can then make a call fail that reads a clock or sets a timer.
-    private var hasClockFilter: Bool {
-        !self.course.history.hasEtcdAPI
-            && self.course.faults.contains { $0.fault.has(.shiftsClocks) }
-    }
-
-    private static func namesInterruption(_ line: String) -> Bool {
-        line.contains("EINTR") || line.lowercased().contains("interrupted system call")
     }
 
     /// Adds a remark on a panic or a signal that is no violation, and with `always` on an error status too.
@@ -161,30 +204,16 @@ struct CrashReview {
     }
 
     private func finding(_ crash: MemberCrash, at time: Int64) -> Violation {
-        let own = self.course.faults.filter {
-            $0.hit.contains(crash.member) && $0.requestedStart <= time
-        }
-        let active = own.filter { time <= $0.window(until: .max).upperBound }.map {
-            "\"\($0.fault)\""
-        }
-        let cause =
-            if own.last?.fault.has(.cutsPower) ?? false {
-                " after a power loss, which a store must survive"
-            } else if active.isEmpty, crash.sent?.asksToStop(at: time) ?? false {
-                " after it was told to stop"
-            } else if active.isEmpty {
-                " while no fault was active on it"
-            } else {
-                " during \(active.joined(separator: " and "))"
-            }
+        let steps = CrashSteps(of: crash, at: time, among: self.course.faults)
         let exit = crash.exitText
         var violation = Violation(
             .memberCrash,
-            sentence: "\(crash.member) crashed with \(exit)\(cause).",
+            sentence: "\(crash.member) crashed with \(exit) \(steps.clause).",
             detail: crash.log.isEmpty
                 ? "" : (["Its log says:"] + crash.log).joined(separator: "\n    ")
         )
         (violation.member, violation.time) = (crash.member, time)
+        violation.since = steps.since
         violation.feature = .crash(exit: exit, log: crash.log)
         return violation
     }

@@ -105,9 +105,13 @@ extension ResolvedCluster {
         let ofProfile = self.profile.map {
             $0.exits ?? .store(hasDependencies: !self.dependencyNames.isEmpty)
         }
-        let store = ofProfile ?? .store(hasDependencies: false)
-        return (self.storeMembers.isEmpty ? [] : [store.field(forService: nil)])
-            + self.serviceGroups.map { ($0.exits ?? .system).field(forService: $0.service.name) }
+        let declared = self.profile?.exits
+        let store = (ofProfile ?? .store(hasDependencies: false))
+            .fields(forService: nil, isDeclared: declared != nil)
+        let services = self.serviceGroups.flatMap {
+            ($0.exits ?? .system).fields(forService: $0.service.name, isDeclared: $0.exits != nil)
+        }
+        return (self.storeMembers.isEmpty ? [] : store) + services
     }
 
     private var realClusterFields: [LabEvent.Field] {
