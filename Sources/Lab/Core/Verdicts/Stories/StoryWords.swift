@@ -9,7 +9,6 @@ import Timelines
 struct StoryWords {
     typealias Moment = ViolationStory.Moment
 
-    private static let faultsMax = 3
     private static let claimsMax = 2
 
     let course: RunCourse
@@ -56,47 +55,6 @@ struct StoryWords {
         case .fail: return Moment(time: operation.ret, text: "failed  \(request)")
         case .info: return Moment(time: operation.call, text: "outcome unknown  \(request)")
         }
-    }
-
-    /// The starts of the latest steps that overlap a period, or else of the last one before it.
-    func steps(during time: ClosedRange<Int64>) -> [Moment] {
-        let begun = self.course.faults.filter { $0.isOperation || $0.effectiveStart != nil }
-            .map {
-                (
-                    title: $0.rowTitle, requested: $0.requestedStart,
-                    time: $0.window(until: self.course.duration)
-                )
-            }
-            .filter { $0.time.lowerBound <= time.upperBound }
-            .sorted { $0.time.lowerBound < $1.time.lowerBound }
-        var shown = begun.filter { $0.time.upperBound > time.lowerBound }
-        if shown.isEmpty, let last = begun.max(by: { $0.time.upperBound < $1.time.upperBound }) {
-            shown = [last]
-        }
-        var moments = shown.suffix(Self.faultsMax).map { step in
-            let end = self.moment(step.time.upperBound)
-            let hasEnded =
-                step.time.upperBound < time.upperBound && end != self.moment(step.time.lowerBound)
-            let until = hasEnded ? ", until \(end)" : ""
-            // A fault on several links takes effect on one after another.
-            guard
-                (step.requested..<max(step.requested, step.time.lowerBound)).contains(
-                    time.lowerBound
-                )
-            else {
-                return Moment(time: step.time.lowerBound, text: step.title + until)
-            }
-            let effect = self.moment(step.time.lowerBound)
-            return Moment(
-                time: step.requested,
-                text: "\(step.title), complete at \(effect)\(until)"
-            )
-        }
-        let omitted = shown.count - moments.count
-        if omitted > 0 {
-            moments[0].text += " (\(Figures.quantity(omitted, "earlier step")) not shown)"
-        }
-        return moments
     }
 
     /// The latest claims to lead that were first seen in a period.

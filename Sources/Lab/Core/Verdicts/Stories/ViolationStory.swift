@@ -15,8 +15,6 @@ package struct ViolationStory: Sendable {
         package var text: String
     }
 
-    static let serializableNote =
-        "etcd allows stale serializable reads, but they are checked here as if they were linearizable."
     private static let witnessMax = 5
 
     /// The everyday name, such as "stale read".
@@ -106,12 +104,12 @@ package struct ViolationStory: Sendable {
         _ words: StoryWords
     ) {
         self.claims = words.course.claims.claims(at: self.time)
-        if let since = violation.since {
+        if violation.kind == .twoLeaders, let since = violation.since {
             let rivals = words.course.claims.all.filter {
                 $0.since == since || $0.member == violation.member && self.claims.contains($0)
             }
-            self.moments =
-                words.steps(during: min(since, self.time)...self.time) + rivals.map(words.moment)
+            let steps = StorySteps(during: min(since, self.time)...self.time, in: words.course)
+            self.moments = steps.moments() + rivals.map(words.moment)
             self.isComplete = rivals.count > 1
             return
         }
@@ -123,10 +121,36 @@ package struct ViolationStory: Sendable {
                 Moment(time: self.time, text: crashed.map { "\($0) crashed" } ?? self.name)
             )
         }
-        self.moments = words.steps(during: self.time...self.time) + moments
+        self.moments = self.tellSteps(around: violation, in: words.course) + moments
     }
 
-    /// The operations that the violation's detail names, or else the last ones.
+    /// The steps between the first and the last part of a violation's evidence. One of them may become the focus.
+    private mutating func tellSteps(around violation: Violation, in course: RunCourse) -> [Moment] {
+        let history = course.history
+        let calls = violation.witness.filter(history.operations.indices.contains).map {
+            history.operations[$0].call
+        }
+        let messages = violation.messages.compactMap { history.watchBatches.dropFirst($0).first }
+        let times = calls + messages.map(\.time) + [violation.since].compactMap(\.self)
+        let period = times.reduce(self.time, min)...times.reduce(self.time, max)
+        let steps = StorySteps(during: period, in: course)
+        let starts = steps.starts
+        let loadEnd = course.timeline.start(of: .final) ?? .max
+        // The evidence may lie far apart, as a write and the final request that misses it do.
+        let before = times.filter { $0 <= starts.last ?? loadEnd }.max()
+        // A final request shows a defect long after its cause, and so may the user's checker.
+        if !calls.isEmpty, let before {
+            let next = starts.first { $0 >= before }
+            if self.time > loadEnd {
+                self.focus = next ?? before
+            } else if violation.feature == .claim {
+                self.focus = next ?? self.time
+            }
+        }
+        return steps.moments(from: before)
+    }
+
+    /// The operations that the violation's detail names, or else the first and the last ones.
     private func witness(of violation: Violation, _ words: StoryWords) -> [Moment] {
         let ids = violation.witness.filter { words.history.operations.indices.contains($0) }
         guard violation.witnessNames.isEmpty else {
@@ -136,7 +160,8 @@ package struct ViolationStory: Sendable {
                 return moment
             }
         }
-        return ids.suffix(Self.witnessMax).map { words.operation($0, keys: violation.keys) }
+        let shown = ids.prefix(1) + ids.dropFirst().suffix(Self.witnessMax - 1)
+        return shown.map { words.operation($0, keys: violation.keys) }
     }
 
     private mutating func tellStaleRead(
@@ -154,14 +179,12 @@ package struct ViolationStory: Sendable {
         self.member = history.servers(of: [read])[0]
         self.claims = words.course.claims.claims(at: self.time)
         self.isComplete = true
+        let steps = StorySteps(during: period, in: words.course)
         self.moments =
-            words.steps(during: period) + words.newLeaders(during: period) + [
+            steps.moments(from: period.lowerBound) + words.newLeaders(during: period) + [
                 words.operation(newer, keys: keys),
                 words.answer(read, "answered \(lack)  \(request)"),
             ]
-        if history.operationClass(operations[read]) == .serializableRead {
-            self.notes = [Self.serializableNote]
-        }
         guard all.count > 1 else { return }
         self.times = all.map { operations[$0].ret }.sorted()
         self.title += ". The first of \(Figures.count(all.count)), \(words.tally(all))"
@@ -195,12 +218,13 @@ package struct ViolationStory: Sendable {
         self.claims = words.course.claims.claims(at: self.focus)
         self.isComplete = true
         let period = min(operations[write].call, self.time)...self.time
-        let steps = words.steps(during: period)
+        let steps = StorySteps(during: period, in: words.course)
         // A write that was still there when a step began may have been lost in that step.
-        if let step = steps.first(where: { $0.time > operations[evidence].ret }) {
-            self.focus = step.time
+        if let start = steps.starts.first(where: { $0 > operations[evidence].ret }) {
+            self.focus = start
         }
-        self.moments = steps + words.newLeaders(during: period)
+        self.moments =
+            steps.moments(from: operations[evidence].call) + words.newLeaders(during: period)
         self.moments.append(words.operation(write, keys: key.map { [$0] } ?? []))
         if evidence != write {
             self.moments.append(words.answer(evidence, "last answered with it"))
