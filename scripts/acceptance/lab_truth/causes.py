@@ -2,8 +2,8 @@
 import re
 from collections.abc import Iterator
 
-from . import check_data, check_own, figures
-from .check_exits import Due, due
+from . import check_coverage, check_data, check_own, figures, service
+from .check_exits import Due, due, is_undeclared_error
 from .check_steps import has_left_trace
 from .plan import LIMITS_OF_LEADERS
 from .quorum import SILENCING_KINDS
@@ -18,6 +18,18 @@ def has_operation_after_load(run: Run) -> bool:
                for part in late_parts)
 
 
+def is_hidden_from_clients(run: Run, name: str, limit: float) -> bool:
+    """Whether the clients saw a time that may exceed a limit, and did not keep asking every member during it."""
+    if name == "writeOutage":
+        spans = figures.gaps(run, of_writes=True)
+    elif name == "recoveryWithin":
+        spans = [Span(step.span.end, step.span.end + figures.recovery(run, step).most) for step in run.steps]
+    else:
+        return False
+    return any(span.length + figures.OUTAGE_TOLERANCE > limit and service.was_unasked(run, span.within(run.observed))
+               for span in spans)
+
+
 def limit_causes(run: Run) -> Iterator[str]:
     for name, limit in run.plan.limits.items():
         if run.expectations[name]["status"] != "inconclusive":
@@ -25,6 +37,10 @@ def limit_causes(run: Run) -> Iterator[str]:
         least, most = figures.limited_figure(run, name)
         if least <= limit <= most:
             yield "a figure near its limit"
+        if is_hidden_from_clients(run, name, limit):
+            yield "a member without requests"
+        if name in ("writeOutage", "recoveryWithin", "newLeaderWithin") and run.truth.events("shardRefusal", "locked"):
+            yield "a member that served only some requests"
         if name == "failedRequests" and has_operation_after_load(run):
             yield "an operation after the load"
         if name in LIMITS_OF_LEADERS and run.truth.events("roleFailure", during=run.observed):
@@ -105,6 +121,8 @@ def true_causes(run: Run) -> Iterator[str]:
         yield from step_causes(run)
     if "possibleSelfFencing" in reasons:
         yield from exit_causes(run)
+    if "undeclaredExit" in reasons and any(is_undeclared_error(run, record) for record in run.truth.events("exit")):
+        yield "an undeclared exit"
     if "noRecovery" in reasons and not run.truth.events("lead", during=Span(run.observed.end - 2, run.observed.end)):
         yield "no leader at the end"
     if any(member in run.sentences for member in check_data.unreadable_members(run)):
@@ -120,6 +138,7 @@ def true_causes(run: Run) -> Iterator[str]:
         yield "members that differ"
     if check_data.has_lab_deleted_data(run) and check_data.may_be_violated(run):
         yield "a defect beside the lab's repair of a disk"
+    yield from check_coverage.causes(run)
     yield from check_own.causes(run)
     yield from limit_causes(run)
 
@@ -129,7 +148,9 @@ def missing_figures(run: Run) -> Iterator[str]:
     if run.verdict["elections"] is None and run.plan.habits["role"] != "none":
         yield "The elections are missing."
     for step in run.steps:
-        if step.report["tookEffect"] and any(step.span.has(request.span.start) for request in run.workload):
-            for name in ("writeOutage", "readOutage", "failedRequests"):
+        sent = [request for request in run.workload if step.span.has(request.span.start)]
+        names = {"writeOutage" if request.writes else "readOutage" for request in sent}
+        if step.report["tookEffect"] and sent:
+            for name in (*sorted(names), "failedRequests"):
                 if step.report[name] is None:
                     yield f"{step.report['fault']} has no {name}."

@@ -2,6 +2,7 @@
 import collections
 from collections.abc import Iterator
 
+from .check_disks import was_damaged
 from .run import Disagreement, Run
 from .spans import Span
 from .truth import Request
@@ -117,9 +118,12 @@ def unreadable_members(run: Run) -> set[str]:
 
 
 def check_unreadable(run: Run) -> Iterator[Disagreement]:
-    unnamed = sorted(member for member in unreadable_members(run) if member not in run.sentences)
-    if unnamed and run.verdict["verdict"] == "holds":
-        yield Disagreement("unreadable-member", f"the final reads through {unnamed[0]} failed, and the run holds")
+    """A member may fail its final reads only if it is damaged or never served beside others, and must be named."""
+    servers = {request.member for request in run.workload if request.is_ok and request.span.end < run.first_fault - 0.3}
+    for member in sorted(unreadable_members(run)):
+        must_answer = member in servers and len(servers) > 1 and not was_damaged(run, member)
+        if run.verdict["verdict"] == "holds" and (must_answer or member not in run.sentences):
+            yield Disagreement("unreadable-member", f"the final reads through {member} failed, and the run holds")
 
 
 CHECKS = [check_violations, check_lost_count, check_unreadable]

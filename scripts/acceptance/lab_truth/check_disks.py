@@ -8,6 +8,10 @@ from .spans import Span
 DAMAGING_KINDS = ("corrupt", "old-disk", "empty-disk", "replace", "remove")
 
 
+def was_damaged(run: Run, member: str) -> bool:
+    return any(step.kind in DAMAGING_KINDS and member in step.members for step in run.steps)
+
+
 def named_files(text: str) -> set[str]:
     return set(re.findall(r"\bdb\d+/[\w/-]+", text))
 

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from . import quorum
+from .check_disks import DAMAGING_KINDS
 from .plan import SITUATIONS, Document
 from .run import Disagreement, Run
 from .spans import Span
@@ -12,6 +13,8 @@ from .spans import Span
 REACTION_TIME = 2
 # For so long after a step, an observer may take an exit for its result.
 AFTERMATH = 10
+# The steps after which the default declaration may excuse an exit by another situation than `cutOff` or `deposed`.
+EXCUSING_KINDS = (*DAMAGING_KINDS, "stop", "restart", "upgrade", "downgrade", "add", "full-disk", "failed-sync")
 
 
 class Due(enum.Enum):
@@ -69,6 +72,11 @@ def due(run: Run, record: Document) -> Due:
     return Due.NO_CRASH
 
 
+def is_undeclared_error(run: Run, record: Document) -> bool:
+    """Whether an exit has an error status, and only the default declaration could excuse it."""
+    return run.plan.habits["declaration"] == "default" and isinstance(record["manner"], int) and record["manner"] != 0
+
+
 def describe(run: Run, record: Document) -> str:
     intent = "on purpose" if record["intended"] else "by accident"
     return f"{record['member']} ended {intent} at {run.moment(record['time'])} ({record['cause']}, {record['manner']})"
@@ -87,6 +95,21 @@ def check_crashes(run: Run) -> Iterator[Disagreement]:
     for record in exits:
         if not crashes and due(run, record) == Due.CRASH:
             yield Disagreement("missed-crash", f"{describe(run, record)}, and {declaration}, yet no crash is reported")
+
+
+def check_default(run: Run) -> Iterator[Disagreement]:
+    """An error exit after a cut or a move of the leader may be a crash, unless the cluster file declares it."""
+    is_doubted = "undeclaredExit" in run.verdict["undecidedReasons"]
+    exits = [record for record in run.truth.events("exit") if is_undeclared_error(run, record)]
+    if is_doubted and (run.plan.habits["declaration"] != "default" or not run.truth.events("exit")):
+        yield Disagreement("false-undeclared-exit", f"no exit needs the default, yet: {run.sentences}")
+    if is_doubted and "exits: [" not in run.sentences:
+        yield Disagreement("declaration-not-shown", run.sentences)
+    for record in exits:
+        has_other_excuse = any(step.kind in EXCUSING_KINDS and record["member"] in step.members
+                               and step.span.start < record["time"] + 0.3 for step in run.steps)
+        if run.verdict["verdict"] == "holds" and not (has_other_excuse or can_be_missed(run, record)):
+            yield Disagreement("undeclared-exit-holds", f"{describe(run, record)}, yet: {run.verdict['sentence']}")
 
 
 def is_listed(run: Run, record: Document) -> bool:
@@ -109,4 +132,4 @@ def check_list(run: Run) -> Iterator[Disagreement]:
             yield Disagreement("missed-exit", f"{describe(run, record)}, which is not listed")
 
 
-CHECKS = [check_crashes, check_list]
+CHECKS = [check_crashes, check_default, check_list]

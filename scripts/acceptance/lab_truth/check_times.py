@@ -3,9 +3,10 @@ import math
 from collections.abc import Iterator
 
 from . import figures, quorum
-from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE, SILENCE_MAX, TICK, Bounds
+from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE, TICK, Bounds
 from .plan import Document
 from .run import Disagreement, Run
+from .service import SILENCE_MAX
 from .spans import Span
 
 # A period begins with the last sign of service, which may be this long before its step.
@@ -58,7 +59,7 @@ def check_outages(run: Run) -> Iterator[Disagreement]:
         calls = [request.span.start for request in run.requests if bool(request.writes) == of_writes]
         watched = Span(run.load.start, max(calls, default=run.load.start)).within(run.load)
         yield from compare_periods(run, f"{name}-outage", run.verdict[f"{name}Outages"] or [],
-                                   outages, figures.gaps(run, of_writes), OUTAGE_TOLERANCE, watched)
+                                   outages, figures.possible_outages(run, of_writes), OUTAGE_TOLERANCE, watched)
 
 
 def check_elections(run: Run) -> Iterator[Disagreement]:
@@ -112,7 +113,7 @@ def check_recoveries(run: Run) -> Iterator[Disagreement]:
         if bounds is None and figure is None:
             continue
         reported = as_bounds(bounds or {"min": figure, "max": figure})
-        least, most = figures.recovery(run, step)
+        least, most = figures.true_recovery(run, step)
         shortest, longest = (Span(step.span.end, min(run.end, step.span.end + length)) for length in (least, most))
         if reported.most < least - allowance(run, shortest, bool(bounds), OUTAGE_TOLERANCE):
             yield Disagreement("recovery-too-short", f"it took at least {least:.2f} s after "

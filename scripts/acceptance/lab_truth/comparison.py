@@ -4,8 +4,8 @@ import itertools
 import json
 import pathlib
 
-from . import (check_clocks, check_counts, check_data, check_disks, check_exits, check_explanations, check_operations,
-               check_own, check_programs, check_steps, check_summaries, check_times)
+from . import (check_clocks, check_counts, check_coverage, check_data, check_disks, check_exits, check_explanations,
+               check_operations, check_own, check_programs, check_steps, check_summaries, check_times)
 from .causes import missing_figures, true_causes
 from .plan import Plan
 from .run import Disagreement, Run
@@ -13,7 +13,7 @@ from .truth import Truth
 
 CHECKS = [*check_data.CHECKS, *check_disks.CHECKS, *check_steps.CHECKS, *check_times.CHECKS, *check_counts.CHECKS,
           *check_summaries.CHECKS, *check_explanations.CHECKS, *check_operations.CHECKS, *check_programs.CHECKS,
-          *check_exits.CHECKS, *check_own.CHECKS, *check_clocks.CHECKS]
+          *check_exits.CHECKS, *check_own.CHECKS, *check_clocks.CHECKS, *check_coverage.CHECKS]
 
 
 @dataclasses.dataclass

@@ -4,8 +4,9 @@ import random
 from collections.abc import Callable
 
 from .catalogue import Kind
-from .plan import (CHANGE_HABITS, EXIT_HABITS, HABITS, LIMITS_OF_LEADERS, OWN_HABITS, PLAIN_HABITS, UNRELATED_MEMBER, Plan,
-                   Step)
+from .plan import (CHANGE_HABITS, EXIT_HABITS, HABITS, LIMITS_OF_LEADERS, LOAD_HABITS, OWN_HABITS, PLAIN_HABITS,
+                   UNRELATED_MEMBER, Plan, Step)
+from .toy.shards import SHARD_DEFECTS
 
 # Each defect with the kinds of step that concern it. Half of the steps are drawn from those, in any order.
 DEFECTS = {
@@ -20,6 +21,10 @@ DEFECTS = {
     "applies-refused-writes": ["kill", "move-leader"],
     "reuses-terms": ["kill", "isolate"],
     "expires-by-wall-clock": ["clock"],
+    "stuck-follower": ["isolate", "pause"],
+    "shard-needs-member": ["kill", "pause", "isolate"],
+    "loses-shard": ["kill", "pause", "isolate"],
+    "locks-one-kind": ["kill", "move-leader"],
 }
 # The same for the cause of an accident.
 ACCIDENTS = {
@@ -46,7 +51,7 @@ OPERATION_SECONDS = 5
 
 def draw_system(seed: int, generator: random.Random) -> Plan:
     way = generator.choices(list(WAYS), list(WAYS.values()))[0]
-    habits = PLAIN_HABITS | {name: generator.choice(values) for name, values in HABITS.items()}
+    habits = PLAIN_HABITS | {name: generator.choice(values) for name, values in (HABITS | LOAD_HABITS).items()}
     if way != "assessment":
         habits |= {name: generator.choice(values) for name, values in EXIT_HABITS.items()}
     workload = "set" if way == "assessment" else generator.choice(["set", "set", "register", "append"])
@@ -62,15 +67,28 @@ def draw_system(seed: int, generator: random.Random) -> Plan:
         limits={} if way in ("search", "assessment") else limits,
         is_sequential=generator.random() < 0.65,
         interrupt_after=generator.choice([2, 4, 6]), freezes_lab=generator.random() < 0.5)
-    return plan if way == "assessment" else draw_own_workload(draw_mix(plan, generator), generator)
+    return plan if way == "assessment" else draw_own_workload(draw_mix(expose(plan, generator), generator), generator)
+
+
+def expose(plan: Plan, generator: random.Random) -> Plan:
+    """Gives a defect that leaves most requests working what it needs to decide the verdict, in three plans of four."""
+    if plan.defect not in ("stuck-follower", "locks-one-kind", *SHARD_DEFECTS) or generator.random() < 0.25:
+        return plan
+    # A crash or a violated limit would outweigh it.
+    habits = plan.habits | {"accident": None, "declaration": "right"}
+    plan = dataclasses.replace(plan, members=max(3, plan.members), habits=habits, limits={})
+    if plan.defect == "stuck-follower":
+        return dataclasses.replace(plan, habits=plan.habits | {"catchUpCheck": "asks"})
+    if plan.defect == "shard-needs-member" and plan.way != "search":
+        plan = dataclasses.replace(plan, limits={"writeOutage": 1.5})
+    habits = plan.habits | {"rate": 50, "keys": generator.choice([10, 1000])}
+    return dataclasses.replace(plan, workload="register", allows_stale_reads=False, habits=habits)
 
 
 def draw_own_workload(plan: Plan, generator: random.Random) -> Plan:
     if plan.workload == "none" or generator.random() > OWN_SHARE:
         return plan
     habits = plan.habits | {name: generator.choice(values) for name, values in OWN_HABITS.items()}
-    # Without a canary, two clients decide few limits.
-    habits["hasCanary"] |= bool(plan.limits)
     return dataclasses.replace(plan, workload="own", habits=habits, allows_stale_reads=True, promises_isolation=False)
 
 

@@ -4,8 +4,9 @@ import itertools
 import math
 from typing import NamedTuple
 
-from . import quorum
+from . import quorum, service
 from .run import ReportedStep, Run
+from .service import SILENCE_MAX
 from .spans import Span
 from .truth import Request
 
@@ -15,8 +16,6 @@ ELECTION_TOLERANCE = 0.3 + TICK
 # The canary's interval, at each end.
 OUTAGE_TOLERANCE = 0.2
 SHARE_TOLERANCE = 0.05
-# A leader that logs nothing for longer may have been frozen or cut off.
-SILENCE_MAX = 0.35
 # A leader that lasts so long cannot fall between two polls.
 TENURE_MIN = 0.7
 
@@ -33,6 +32,11 @@ def gaps(run: Run, of_writes: bool) -> list[Span]:
     return [Span(*pair) for pair in itertools.pairwise([run.observed.start, *times, run.observed.end])]
 
 
+def possible_outages(run: Run, of_writes: bool) -> list[Span]:
+    """The parts of the gaps in which no member may have been able to answer."""
+    return service.unserved_parts(run, gaps(run, of_writes))
+
+
 def was_server_idle(requests: list[Request], gap: Span) -> bool:
     """Whether one member in one term served promptly at both ends of a long gap, and was not asked in between."""
     if gap.length < OUTAGE_TOLERANCE:
@@ -47,8 +51,8 @@ def was_server_idle(requests: list[Request], gap: Span) -> bool:
     return is_same_server and not was_asked and after.span.length < OUTAGE_TOLERANCE
 
 
-def outages(run: Run, of_writes: bool) -> list[Span]:
-    """The periods in which requests kept failing and none was acknowledged."""
+def failing_periods(run: Run, of_writes: bool) -> list[Span]:
+    """The periods in which requests kept failing and none was acknowledged, perhaps at the wrong members."""
     requests = [request for request in run.requests if bool(request.writes) == of_writes]
     times = [request.span.end for request in requests if request.is_ok]
     # A follower's referral to the leader says nothing about the service.
@@ -59,6 +63,10 @@ def outages(run: Run, of_writes: bool) -> list[Span]:
         if len(inside) >= 3 and not was_server_idle(requests, Span(start, end)):
             found.append(Span(inside[0].start, min(end, max(span.end for span in inside))))
     return found
+
+
+def outages(run: Run, of_writes: bool) -> list[Span]:
+    return service.unserved_parts(run, failing_periods(run, of_writes))
 
 
 def measurable_outages(run: Run, of_writes: bool) -> list[Span]:
@@ -118,9 +126,13 @@ def waits(run: Run) -> list[Span]:
             for before, after in itertools.pairwise(writes)]
 
 
+def heal_of(run: Run, step: ReportedStep) -> Span:
+    return Span(step.span.start if step.is_operation else run.span(step.report["requested"]).end, step.span.end)
+
+
 def recovery(run: Run, step: ReportedStep) -> Bounds:
     """The time from a step's heal until a write is acknowledged and each of its members has answered."""
-    heal = Span(step.span.start if step.is_operation else run.span(step.report["requested"]).end, step.span.end)
+    heal = heal_of(run, step)
     first = next((request.span.end for request in run.truth.requests
                   if request.writes and request.is_ok and request.span.end > heal.start - TICK / 2), run.load.end)
     ready = quorum.ready_times(run, step) if step.kind in ("kill", "stop", "restart", "power-loss") else []
@@ -138,10 +150,19 @@ def recovery(run: Run, step: ReportedStep) -> Bounds:
     return Bounds(least, max(ends) - heal.start)
 
 
+def true_recovery(run: Run, step: ReportedStep) -> Bounds:
+    """It also ends when the leader and each of the step's members would have answered, had they been asked."""
+    least, most = recovery(run, step)
+    heal = heal_of(run, step)
+    lists = [service.served(run), *(service.answered(run, member) for member in step.members & run.truth.members(heal.end))]
+    ends = [next((max(span.start, heal.end) for span in spans if span.end > heal.end), math.inf) for spans in lists]
+    return Bounds(least, min(most, max(ends) - heal.start))
+
+
 def longest_recovery(run: Run) -> Bounds:
     least = most = 0.0
     for step in run.steps:
-        own = recovery(run, step)
+        own = true_recovery(run, step)
         late = run.lateness(Span(step.span.end, min(run.end, step.span.end + own.most)))
         most = max(most, own.most + late)
         if step.report["tookEffect"] and step.report["requested"].get("to") is not None and not step.instances:
@@ -198,10 +219,11 @@ def longest_period(run: Run, certain: list[Span], possible: list[Span], toleranc
 
 
 def limited_figure(run: Run, name: str) -> Bounds:
-    """The values that the lab may measure for the figure that an expectation limits."""
+    """A limit below the first value must not hold, and one from the second on must not be violated."""
     if name == "writeOutage":
-        certain = outages(run, of_writes=True) + waits(run)
-        return longest_period(run, certain, gaps(run, of_writes=True), OUTAGE_TOLERANCE)
+        # Nothing shows that a limit was met while all requests failed, even if another member would have served.
+        certain = service.silences(run) + failing_periods(run, of_writes=True) + waits(run)
+        return longest_period(run, certain, possible_outages(run, of_writes=True), OUTAGE_TOLERANCE)
     if name == "newLeaderWithin":
         return longest_period(run, vacancies(run), possible_vacancies(run), ELECTION_TOLERANCE)
     return {"failedRequests": failed_share, "recoveryWithin": longest_recovery, "elections": election_count,

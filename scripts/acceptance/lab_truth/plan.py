@@ -32,6 +32,16 @@ HABITS: dict[str, list[Any]] = {
     "declaresQuorum": [False, True],
     "alarm": [None, None, None, "panic", "precondition", "address", "traceback"],
     "startScript": [None, None, None, "waits", "forwards", "forwards"],
+    # The command `caughtUp` is `true`, asks the member, or is missing.
+    "catchUpCheck": ["trusts", "asks", "asks", "none"],
+}
+# Those of the experiment, none of which changes a true outage.
+LOAD_HABITS: dict[str, list[Any]] = {
+    "clients": [2, 2, 1, 1, 3, 5],
+    "keys": [3, 3, 1, 1000],
+    "clientTimeout": [0.5, 0.5, 1, 4],
+    "canary": [True, True, False],
+    "rate": [20, 20, 20, 50],
 }
 # The situations that the key `exits` can name.
 SITUATIONS = ("stopped", "cutOff", "removed", "deposed", "diskError", "damagedFiles")
@@ -56,7 +66,6 @@ OWN_HABITS: dict[str, list[Any]] = {
     "flaw": ["none"] * 8 + [*BROKEN_CHECKERS, "checker-cannot-decide", "checker-trusts-unknown",
                             "generator-dies", "generator-stalls"],
     "asksGenerator": [False, True],
-    "hasCanary": [False, True],
 }
 CLOCK_OFFSET = time.time() - time.monotonic()
 UNRELATED_MEMBER = "metrics1"
@@ -66,7 +75,8 @@ CHANGE_HABITS: dict[str, list[Any]] = {
     "changeNeedsAll": [False, True],
     "changeAnswer": ["succeeds", "succeeds", "fails", "fails", "hangs"],
 }
-PLAIN_HABITS = {name: values[0] for name, values in (HABITS | EXIT_HABITS | CHANGE_HABITS | OWN_HABITS).items()}
+PLAIN_HABITS = {name: values[0]
+                for name, values in (HABITS | LOAD_HABITS | EXIT_HABITS | CHANGE_HABITS | OWN_HABITS).items()}
 OPERATIONS_DURING_FAULTS = ("add", "remove", "replace", "upgrade", "downgrade", "restart")
 
 
@@ -122,6 +132,11 @@ class Plan:
     def isolation(self) -> str:
         return "serializable" if self.allows_stale_reads else "strict"
 
+    @property
+    def asks_members(self) -> bool:
+        """Whether the command `caughtUp` can tell that a member is behind."""
+        return self.mix == "operations" or self.habits["catchUpCheck"] == "asks"
+
     def server(self, version: str) -> list[str]:
         script = [f"{PACKAGE}/toy/start.sh", self.habits["startScript"]] if self.habits["startScript"] else []
         if self.habits["volume"]:
@@ -157,11 +172,15 @@ class Plan:
 
     def cluster(self, folder: pathlib.Path) -> Document:
         maintenance = {
-            "add": program("admin", "add"), "remove": program("admin", "remove"), "caughtUp": ["true"],
+            "add": program("admin", "add"), "remove": program("admin", "remove"),
             "upgrade": self.server("2"), "operations": {"checkpoint": program("admin", "checkpoint")}, "timeout": "10s",
         }
         if self.mix == "operations":
-            maintenance |= {name: program("admin", name) for name in ("members", "caughtUp")}
+            maintenance["members"] = program("admin", "members")
+        if self.asks_members:
+            maintenance["caughtUp"] = program("admin", "caughtUp")
+        elif self.habits["catchUpCheck"] == "trusts":
+            maintenance["caughtUp"] = ["true"]
         service = {
             "name": "db", "members": self.members, "command": self.server("1"), "maintenance": maintenance,
             "ready": {"output": "listening", "timeout": "15s"}, **place(folder),
@@ -236,17 +255,18 @@ class Plan:
         if self.workload == "none":
             return {"workload": "none", "expectations": {}}
         expectations: Document = {name: limit_value(name, limit) for name, limit in self.limits.items()}
-        load = {"rate": 20, "clients": 2, "clientTimeout": "500ms", "expectations": expectations}
+        load = {name: self.habits[name] for name in ("rate", "clients", "canary")}
+        load |= {"clientTimeout": milliseconds(self.habits["clientTimeout"]), "expectations": expectations}
         if self.workload == "own":
-            # Only its own clients probe the members, so one of them must reach the leader.
+            # The load begins only after a write of one of its own clients, so one of them must reach the leader.
             if self.habits["client"] == "keeps-to-member":
                 load["clients"] = self.members
-            return {"workload": self.own_workload(), "canary": self.habits["hasCanary"], **load}
+            return {"workload": self.own_workload(), **load}
         if self.workload == "append":
             expectations["isolation"] = self.isolation
         else:
             expectations["linearizable"] = not self.allows_stale_reads
-        size = {"writesPerKey": 20} if self.workload == "set" else {"keys": 3}
+        size = {"writesPerKey": 20} if self.workload == "set" else {"keys": self.habits["keys"]}
         return {"workload": {"kind": self.workload, **size}, **load}
 
     def own_workload(self) -> Document:

@@ -74,6 +74,7 @@ class Run:
         self.delays = sorted(self.stalls + self.lab_delays)
         self.latest_ends = list(itertools.accumulate((delay.end for delay in self.delays), max))
         self.steps = [self.step(fault) for fault in self.verdict["faults"]]
+        self.first_fault = min((step.span.start for step in self.steps), default=self.end)
         self.expectations: dict[str, Document] = {row["name"]: row for row in self.verdict["expectations"]}
         self.requests = self.load_requests()
         # After the load, the lab probes the members with requests of an own workload's generator.

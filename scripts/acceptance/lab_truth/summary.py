@@ -26,12 +26,18 @@ def tally(words: list[str]) -> str:
 
 
 def needless_share(results: list[Result]) -> float:
-    return sum(bool(result.needless_doubts) for result in results) / len(results)
+    return sum(bool(result.needless_doubts) for result in results) / max(1, len(results))
+
+
+def healthy(results: list[Result]) -> list[Result]:
+    """The plans that should hold, because they have neither a violation nor a true cause for doubt."""
+    return [result for result in results if result.verdicts and "violated" not in result.verdicts and not result.causes]
 
 
 def has_passed(results: list[Result]) -> bool:
+    share = max(needless_share(results), needless_share(healthy(results)))
     # In a small sample, the share would fail by chance.
-    return not by_kind(results) and (len(results) < 100 or needless_share(results) <= NEEDLESS_SHARE_MAX)
+    return not by_kind(results) and (len(results) < 100 or share <= NEEDLESS_SHARE_MAX)
 
 
 def summarize(results: list[Result]) -> str:
@@ -45,7 +51,8 @@ def summarize(results: list[Result]) -> str:
         f"Verdicts: {tally([verdict for result in results for verdict in result.verdicts])}",
         f"Plans with an explained violation: {sum(result.is_explained for result in results)}",
         f"True causes of Inconclusive: {tally([cause for result in results for cause in result.causes])}",
-        f"Inconclusive without a true cause: {needless_share(results):.1%} (at most {NEEDLESS_SHARE_MAX:.0%})",
+        f"Inconclusive without a true cause: {needless_share(results):.1%} of all plans, and "
+        f"{needless_share(healthy(results)):.1%} of {len(healthy(results))} healthy ones (at most {NEEDLESS_SHARE_MAX:.0%})",
     ])
 
 

@@ -18,6 +18,7 @@ class Request:
         request = record["request"]
         steps = request.get("steps", [request])
         self.member: str = record["member"]
+        self.kind: str = request["op"]
         self.process: int = record["process"]
         self.span = Span(record["begun"], record["time"])
         self.timeout: float = request["timeout"]

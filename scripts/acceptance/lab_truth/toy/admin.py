@@ -32,8 +32,12 @@ def change_members(command: str) -> None:
 
 def check_caught_up() -> None:
     state = State()
-    if state.leader not in contacts(ADDRESS):
-        sys.exit("no contact with the leader")
+    answer = {"outcome": "fail", "error": "no contact with the leader"}
+    if state.leader in contacts(ADDRESS):
+        answer = Client().exchange(ADDRESS, {"op": "catchUp"}, true_time() + 2)
+    if answer["outcome"] != "ok":
+        note("notCaughtUp")
+        sys.exit(answer["error"])
     note("caughtUp", copies=[name for name in state.addresses if glob.glob(f"{RUN}/data/{name}/*/index")])
 
 

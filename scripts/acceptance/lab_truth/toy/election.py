@@ -2,6 +2,7 @@
 
 from .exits import end, leave, risk_accident
 from .peers import Peers, majority_contact
+from .shards import SHARD_DEFECTS
 from .shared import DEFECT, HABITS, NAME, note, true_time
 from .state import State
 
@@ -19,6 +20,7 @@ class Election:
         self.contact = 0.0
         self.is_connected = False
         self.was_cut_off = False
+        self.has_rejoined = False
         self.claimed_term: int | None = None
         self.was_member = False
         self.ticks_without_link = 0
@@ -28,8 +30,9 @@ class Election:
         return self.term == self.state.term
 
     @property
-    def has_leader(self) -> bool:
-        return self.is_connected and true_time() - self.state.renewed_at < HABITS["electionTimeout"]
+    def follows(self) -> bool:
+        is_recent = true_time() - self.state.renewed_at < HABITS["electionTimeout"]
+        return self.is_connected and is_recent and self.state.leader not in ("", NAME)
 
     def tick(self) -> None:
         self.check_contact()
@@ -52,6 +55,10 @@ class Election:
         if self.leads:
             self.state.propose("renew", term=self.term)
             note("lead", term=self.term, contact=self.contact)
+            self.has_rejoined = False
+            self.check_shards()
+        elif self.follows:
+            note("follow")
 
     def claim(self, term: int | None) -> None:
         if term != self.claimed_term:
@@ -65,6 +72,7 @@ class Election:
             end("rejoin", "panic", "", is_intended=False)
         if self.is_connected and not is_connected and NAME in self.state.members:
             risk_accident("cutOff")
+        self.has_rejoined |= is_connected and self.was_cut_off and not self.is_connected
         self.was_cut_off |= self.is_connected and not is_connected
         self.is_connected = is_connected
 
@@ -88,6 +96,12 @@ class Election:
             # A peer that returns may reach the others a tick or two earlier.
             if self.ticks_without_link > 4:
                 leave("cutOff", "lost the link to a member of the majority, shutting down")
+
+    def check_shards(self) -> None:
+        if DEFECT in SHARD_DEFECTS:
+            for name, last in self.peers.confirmed.items():
+                if last and name in self.state.members and true_time() - last > CONTACT_TIMEOUT:
+                    self.state.propose("missShard", shard=name)
 
     def campaign(self) -> None:
         state, now = self.state, true_time()

@@ -23,13 +23,14 @@ def say(text: str) -> None:
 
 def end(cause: str, manner: int | str, message: str, is_intended: bool) -> None:
     """The manner is an exit status, the name of a signal, `exception` or `panic`."""
+    # This comes first, because a panic that a kill cuts short is still a crash.
+    note("exit", cause=cause, manner=manner, intended=is_intended)
     if manner == "exception":
         say(planted_error())
     elif manner == "panic":
         say(PANIC)
     elif isinstance(manner, int):
         say(message)
-    note("exit", cause=cause, manner=manner, intended=is_intended)
     if isinstance(manner, str) and manner.startswith("SIG"):
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         signal.signal(signal.Signals[manner], signal.SIG_DFL)

@@ -132,6 +132,9 @@ class Server:
         if request["op"] == "lock":
             return self.lock(request["owner"])
         try:
+            if request["op"] == "catchUp":
+                self.store.copy_commits()
+                return refusal(request, "behind the leader") if self.store.is_behind else {"outcome": "ok"}
             if request["op"] == "checkpoint":
                 self.disk.checkpoint()
                 return {"outcome": "ok"}

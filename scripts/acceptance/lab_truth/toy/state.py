@@ -23,6 +23,9 @@ class State:
         self.commits: dict[str, dict] = {}
         self.writes: dict[str, list[tuple[str, dict]]] = {}
         self.lost: set[str] = set()
+        # The member whose shard was lost, and the last time at which a leader missed it.
+        self.lost_shard: str | None = None
+        self.shard_missed_at = 0.0
         self.lock_owner = 0
         self.lock_token = 0
         self.lock_expiry = 0.0
@@ -64,6 +67,8 @@ class State:
                     self.writes.setdefault(key, []).append((value, record))
             case "lose":
                 self.lost.update(record["ids"])
+            case "missShard" if self.lost_shard in (None, record["shard"]):
+                self.lost_shard, self.shard_missed_at = record["shard"], record["time"]
             case "lock":
                 if record["time"] > self.lock_expiry:
                     self.lock_owner = record["owner"]

@@ -3,15 +3,18 @@ import os
 
 from .disk import Disk
 from .election import Election
-from .shared import DEFECT, HABITS, NAME, note, true_time
+from .shards import RETURN_TIME, shard_of
+from .shared import DEFECT, HABITS, NAME, PLAN, note, true_time
 from .state import State
 
 # A defect of writes affects one in so many.
 DEFECT_PERIOD = 7
+# The kinds of write that a dead leader can leave locked. Their workloads have another kind.
+LOCKED_KINDS = ("cas", "insert")
 
 
 class Unavailable(Exception):
-    """The request had no effect, because the member knows no leader."""
+    """The request had no effect, because the member knows no leader, or the key's shard is down."""
 
 
 class Store:
@@ -22,6 +25,7 @@ class Store:
         self.version = version
         self.started_at = true_time()
         self.count = 0
+        self.is_behind = False
         if DEFECT in ("no-sync", "unsynced-snapshot") and not disk.was_empty:
             own = {commit["id"] for commit in state.commits.values() if commit["member"] == NAME}
             if missing := own - disk.ids - state.lost:
@@ -30,7 +34,13 @@ class Store:
             note("hide", ids=[commit["id"] for commit in state.commits.values() if self.hides(commit)])
 
     def copy_commits(self) -> None:
-        if missing := self.state.commits.keys() - self.disk.ids:
+        missing = self.state.commits.keys() - self.disk.ids
+        # A restart or its own election ends the defect.
+        is_behind = bool(missing) and DEFECT == "stuck-follower" and self.election.has_rejoined
+        if is_behind != self.is_behind:
+            self.is_behind = is_behind
+            note("stuck" if is_behind else "unstuck")
+        if missing and not is_behind:
             self.disk.store(sorted(missing))
 
     def hides(self, commit: dict) -> bool:
@@ -55,17 +65,32 @@ class Store:
         steps = request.get("steps", [request])
         is_read = all(step["op"] in ("read", "list", "readList") for step in steps)
         if not self.election.leads and not (is_read and DEFECT == "stale-reads"):
-            if not self.election.has_leader or self.state.leader in ("", NAME):
+            if not self.election.follows:
                 raise Unavailable
             if not is_read or HABITS["client"] == "follows-leader":
                 return {"outcome": "fail", "error": "not the leader", "to": self.state.addresses[self.state.leader]}
         answer: dict = {"outcome": "ok", "member": NAME, "term": self.state.term}
         writes: list[tuple[str, str]] = []
         for step in steps:
+            self.admit(step)
             self.evaluate(step, answer, writes)
         if writes:
             answer.update(self.commit(writes))
         return answer
+
+    def admit(self, step: dict) -> None:
+        """Refuses a request that the defect affects."""
+        if DEFECT == "locks-one-kind" and self.state.term > 1 and step["op"] in LOCKED_KINDS:
+            note("locked", op=step["op"])
+            raise OSError("locked by a dead coordinator")
+        shard = self.state.lost_shard
+        if shard and shard == shard_of(step["key"], PLAN["members"]):
+            if DEFECT == "loses-shard":
+                note("shardRefusal", shard=shard)
+                raise OSError("the shard is gone")
+            if true_time() - self.state.shard_missed_at < RETURN_TIME:
+                note("shardRefusal", shard=shard)
+                raise Unavailable
 
     def evaluate(self, step: dict, answer: dict, writes: list[tuple[str, str]]) -> None:
         key = step["key"]

@@ -7,6 +7,8 @@ import sys
 import time
 
 KEYS = ("s0", "s1", "s2")
+# They do the same, but one can fail while the other works.
+ADDS = ("add", "insert")
 # The generator's flaw shows after so many requests.
 SOUND_REQUESTS = 40
 
@@ -26,7 +28,7 @@ def generate(flaw: str, is_asked: bool) -> None:
             time.sleep(3)
         key = generator.choice(KEYS)
         if generator.random() < 0.75:
-            say(op="add", key=key, value=f"0.{number}")
+            say(op=generator.choice(ADDS), key=key, value=f"0.{number}")
         else:
             say(op="list", key=key, readOnly=True)
 
@@ -41,7 +43,7 @@ def check(flaw: str) -> None:
         finals = [operation for operation in own if operation["phase"] == "final" and operation["outcome"] in due]
         present = {value for final in finals for value in final["value"] or []}
         lost = [add["id"] for add in own
-                if add["op"] == "add" and add["outcome"] in due and add["request"]["value"] not in present]
+                if add["op"] in ADDS and add["outcome"] in due and add["request"]["value"] not in present]
         if lost:
             say(violated="kept", text=f"{key} lacks {len(lost)}.", witness=[lost[0], *(final["id"] for final in finals)])
         else:
