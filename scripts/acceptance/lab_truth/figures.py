@@ -154,7 +154,8 @@ def true_recovery(run: Run, step: ReportedStep) -> Bounds:
     """It also ends when the leader and each of the step's members would have answered, had they been asked."""
     least, most = recovery(run, step)
     heal = heal_of(run, step)
-    lists = [service.served(run), *(service.answered(run, member) for member in step.members & run.truth.members(heal.end))]
+    members = step.members & run.truth.members(heal.end)
+    lists = [service.served(run), *(service.answered(run, member) for member in members)]
     ends = [next((max(span.start, heal.end) for span in spans if span.end > heal.end), math.inf) for spans in lists]
     return Bounds(least, min(most, max(ends) - heal.start))
 

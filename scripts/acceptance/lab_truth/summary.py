@@ -52,7 +52,8 @@ def summarize(results: list[Result]) -> str:
         f"Plans with an explained violation: {sum(result.is_explained for result in results)}",
         f"True causes of Inconclusive: {tally([cause for result in results for cause in result.causes])}",
         f"Inconclusive without a true cause: {needless_share(results):.1%} of all plans, and "
-        f"{needless_share(healthy(results)):.1%} of {len(healthy(results))} healthy ones (at most {NEEDLESS_SHARE_MAX:.0%})",
+        f"{needless_share(healthy(results)):.1%} of {len(healthy(results))} healthy ones "
+        f"(at most {NEEDLESS_SHARE_MAX:.0%})",
     ])
 
 

@@ -4,6 +4,7 @@ import zlib
 # A shard is down while the leader misses its member and for a while afterwards, or from then on.
 SHARD_DEFECTS = ("shard-needs-member", "loses-shard")
 RETURN_TIME = 1.5
+SHARD_ERROR = "the shard is gone"
 
 
 def shard_of(key: str, count: int) -> str | None:

@@ -3,7 +3,7 @@ import os
 
 from .disk import Disk
 from .election import Election
-from .shards import RETURN_TIME, shard_of
+from .shards import RETURN_TIME, SHARD_ERROR, shard_of
 from .shared import DEFECT, HABITS, NAME, PLAN, note, true_time
 from .state import State
 
@@ -86,10 +86,10 @@ class Store:
         shard = self.state.lost_shard
         if shard and shard == shard_of(step["key"], PLAN["members"]):
             if DEFECT == "loses-shard":
-                note("shardRefusal", shard=shard)
-                raise OSError("the shard is gone")
+                note("shardRefusal", key=step["key"])
+                raise OSError(SHARD_ERROR)
             if true_time() - self.state.shard_missed_at < RETURN_TIME:
-                note("shardRefusal", shard=shard)
+                note("shardRefusal", key=step["key"])
                 raise Unavailable
 
     def evaluate(self, step: dict, answer: dict, writes: list[tuple[str, str]]) -> None:
