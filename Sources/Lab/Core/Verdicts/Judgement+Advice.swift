@@ -67,11 +67,10 @@ extension Judgement {
         if self.undecided.first?.reason == .faultNotInjected {
             return "Next: change the experiment so that the step can run, and repeat it."
         }
-        let isLimitUndecided = self.results.contains {
-            $0.status == .inconclusive && $0.name.limitsAvailability
-        }
+        let open = self.results.filter { $0.status == .inconclusive }
+        let areOnlyLimitsOpen = !open.isEmpty && open.allSatisfy(\.name.limitsAvailability)
         // Any other doubt may be what left the limit undecided.
-        if isLimitUndecided, self.undecided.allSatisfy({ $0.reason == .expectation }) {
+        if areOnlyLimitsOpen, self.undecided.allSatisfy({ $0.reason == .expectation }) {
             let hasCanary = history.operations.contains(where: \.isCanary)
             return hasCanary
                 ? "Next: repeat the run, or choose a limit outside the measured range."

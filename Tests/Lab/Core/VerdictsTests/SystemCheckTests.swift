@@ -92,9 +92,20 @@ import Verdicts
         }
         script.read(label: "final", outcome: .fail)
         let verdict = script.judgement()
-        let start = "db1 served reads at first"
+        let start = "db1 served at first"
         #expect(verdict.remarks.contains { $0.hasPrefix(start) })
         #expect(!verdict.doubts.contains { $0.hasPrefix(start) })
+    }
+
+    @Test(arguments: ["set", "register"])
+    func `a member that served only writes must answer the repeated final reads`(workload: String) {
+        var script = Script(workload)
+        for (number, member) in ["db1", "db2", "db1"].enumerated() {
+            script.member = member
+            script.put("\(number)")
+        }
+        for _ in 0..<3 { script.read(label: "final", outcome: .fail) }
+        #expect(script.judgement().doubts.contains { $0.contains("logs/db1.log") })
     }
 
     @Test(arguments: [(["db1", "db2"], true), (["db1", "db2", "arbiter"], false)])

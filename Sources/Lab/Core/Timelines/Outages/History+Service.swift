@@ -3,15 +3,17 @@ package import Histories
 import LabEvents
 
 extension History {
-    /// The members that served a class of requests at the same time as another, before the first fault.
+    /// The members that served requests of these classes at the same time as another, before the first fault.
     ///
     /// The cluster has recovered only when they do so again. A member that served alone may have been the
     /// primary, and may refuse clients as a replica.
-    package func membersServingTogether(_ wanted: OperationClass) -> Set<String> {
+    package func membersServingTogether(_ classes: OperationClass...) -> Set<String> {
         let firstFault = self.faults.map(\.requestedStart).min() ?? .max
         var periods: [Int16: ClosedRange<Int64>] = [:]
         for operation in self.operations.prefix(while: { $0.call < firstFault }) {
-            guard operation.member >= 0, self.acknowledges(operation, as: wanted) else { continue }
+            guard operation.member >= 0,
+                classes.contains(where: { self.acknowledges(operation, as: $0) })
+            else { continue }
             let start = periods[operation.member]?.lowerBound ?? operation.call
             periods[operation.member] = start...max(start, operation.call)
         }

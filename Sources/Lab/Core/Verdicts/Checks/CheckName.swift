@@ -74,11 +74,10 @@ extension CheckName {
         "Equal data",
         "All members ended with the same data"
     )
-    package static let progress = Self(
-        "progress",
-        "Progress",
-        "The cluster worked again after the faults"
-    )
+    package static let progress = Self("progress", "Progress") { _, scope in
+        // A system's client may reach another member than its own.
+        "The \(scope.isOfSystem ? "service" : "cluster") worked again after the faults"
+    }
     package static let newLeaderWithin = Self("newLeaderWithin", "Elections") { result, scope in
         result.longest("time without a leader\(scope.quorum)")
     }

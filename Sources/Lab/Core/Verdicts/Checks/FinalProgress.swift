@@ -27,8 +27,9 @@ package struct FinalProgress: Sendable {
     package let leases: Set<Int64>
     /// The leases that have keys in the last read; nil without that read.
     let survivors: Set<Int64>?
-    /// The error of the last request that failed.
-    let lastError: String?
+    /// The errors of the last write and the last read of the proof that failed.
+    let writeError: String?
+    let readError: String?
 
     package init?(of history: History) {
         guard let (start, plan) = history.events(of: ProgressEvent.self).last else { return nil }
@@ -62,9 +63,16 @@ package struct FinalProgress: Sendable {
             }.map(\.id)
         )
         self.survivors = reads.last { $0.call >= writes.last?.ret ?? start }.map(leases)
-        self.lastError = own.last { $0.call >= start && $0.error != 0 }.map {
-            history.labels[Int($0.error)]
+        // The final requests of an own workload follow the proof, and are no part of it.
+        let failures = own.filter {
+            $0.call >= start && $0.error != 0 && history.labLabel(of: $0) != History.finalLabel
         }
+        func lastError(isRead: Bool) -> String? {
+            failures.last { (history.operationClass($0) == .read) == isRead }
+                .map { history.labels[Int($0.error)].escapingControls }
+        }
+        self.writeError = lastError(isRead: false)
+        self.readError = lastError(isRead: true)
     }
 
     private static func watches(

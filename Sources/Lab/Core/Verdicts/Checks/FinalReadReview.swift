@@ -49,7 +49,7 @@ struct FinalReadReview {
         return Undecided(.noFinalRead, "No final read succeeded through \(names).")
     }
 
-    /// The members of a system that served reads at first, and fail their last final read.
+    /// The members of a system that must answer, and fail their last final read.
     ///
     /// Each is a doubt, or a remark if it is excused.
     private var unreadableReplicas: (doubts: [Undecided], remarks: [String]) {
@@ -62,19 +62,21 @@ struct FinalReadReview {
         var doubts: [Undecided] = []
         var remarks: [String] = []
         let finalReads = history.operations.filter { Int($0.label) == label && $0.member >= 0 }
-        for member in history.membersServingTogether(.read).sorted() {
-            let last = finalReads.last { history.members[Int($0.member)] == member }
-            guard let last, last.outcome != .ok else { continue }
+        for member in history.membersDueToAnswer(.read).sorted() {
+            let reads = finalReads.filter { history.members[Int($0.member)] == member }
+            guard let last = reads.last, last.outcome != .ok else { continue }
             let error = history.labels[Int(last.error)].escapingControls
             let failure =
-                "\(member) served reads at first, but its final read ends with \"\(error)\"."
+                "\(member) served at first, but its final read ends with \"\(error)\"."
             if self.course.faults.haveDamaged(member, at: last.call) {
                 remarks.append("\(failure) That is allowed, because the lab had damaged its files.")
-            } else if self.model.countsLostWrites {
-                doubts.append(Undecided(.noFinalRead, failure))
+            } else if self.model.countsLostWrites || reads.count(where: { $0.outcome != .ok }) > 2 {
+                let remedy = "Read logs/\(member).log, or raise clientTimeout if it is only slow."
+                doubts.append(Undecided(.noFinalRead, "\(failure) \(remedy)"))
             } else {
+                // Older releases tried the final read of a register only twice.
                 remarks.append(
-                    "\(failure) It may still have been loading its data, and this workload does not repeat the read."
+                    "\(failure) It may still have been loading its data, and the lab did not wait for that."
                 )
             }
         }

@@ -64,14 +64,13 @@ struct LoadTally {
             guard !history.isReadAtResourceVersion(operation) else { continue }
             let isOK = operation.outcome == .ok
             let isTransaction = history.isValueTransaction(operation)
-            let isRefused = expectedErrors.answers(operation) || history.isDenied(operation)
             if isTransaction, isOK { self.commits += 1 }
-            if isTransaction, isRefused { self.aborts += 1 }
-            // An aborted transaction gives the checker no evidence.
-            let isAborted = isTransaction || history.hasOwnWorkload
+            if isTransaction, expectedErrors.answers(operation) || history.isDenied(operation) {
+                self.aborts += 1
+            }
             self.actions[Int(operation.label)].add(
                 operation,
-                isServed: isOK || isRefused && !isAborted
+                isServed: history.serves(operation, expecting: expectedErrors)
             )
             switch history.operationClass(operation) {
             case .read, .serializableRead: self.reads.add(operation, isServed: isOK)
@@ -100,5 +99,15 @@ struct LoadTally {
     func failedAction(in history: History) -> String? {
         zip(history.labels, self.actions).lazy.filter { $1.sent >= Self.attemptsMin }
             .compactMap { $1.failure("\"\($0)\" request", in: history) }.first
+    }
+}
+
+extension History {
+    /// Whether a request succeeded, or got a refusal that its workload provokes.
+    func serves(_ operation: Operation, expecting errors: ExpectedErrors) -> Bool {
+        guard operation.outcome != .ok else { return true }
+        // An aborted transaction gives the checker no evidence.
+        guard !self.isValueTransaction(operation), !self.hasOwnWorkload else { return false }
+        return errors.answers(operation) || self.isDenied(operation)
     }
 }

@@ -4,7 +4,7 @@ import LabEvents
 import TerminalText
 import Timelines
 
-/// Whether writes commit, watches deliver and leases expire after the last heal.
+/// Whether writes commit, watches deliver, leases expire and each kind of request works after the last heal.
 ///
 /// etcd promises none of these within a given time, so missing progress is never a violation.
 struct ProgressChecker: Checker {
@@ -17,11 +17,13 @@ struct ProgressChecker: Checker {
         guard let progress = FinalProgress(of: history) else { return .undecided(Self.earlyEnd) }
         // The lab cannot read the data of an own workload, whose final requests follow these writes.
         let readsBack = !history.hasOwnWorkload
+        let requests = RequestRecovery(of: history)
+        let failedKind = requests.failure(in: history).map { ExpectationResult.undecided($0) }
         guard readsBack || LoadTally(of: history).puts.sent > 0 else {
-            return .notApplicable("the workload has no write")
+            return failedKind ?? .notApplicable("the workload has no write")
         }
         let plan = progress.plan
-        let error = progress.lastError.map { ": \($0)" } ?? ""
+        let error = progress.writeError.map { ": \($0)" } ?? ""
         var missing: [String] = []
         let stuck = plan.members.filter { !progress.writers.contains($0) }
         let failedRead = history.operations.last.flatMap { last in
@@ -34,7 +36,8 @@ struct ProgressChecker: Checker {
         } else if progress.writers.isEmpty || !plan.needsOnlyOne && !stuck.isEmpty {
             missing.append("no write committed through \(stuck.joined(separator: ", "))\(error)")
         } else if readsBack, progress.survivors == nil {
-            missing.append("the last writes could not be read back\(error)")
+            let readError = progress.readError.map { ": \($0)" } ?? ""
+            missing.append("the last writes could not be read back\(readError)")
         }
         missing += self.missingEvents(progress, in: history)
         let alive = progress.leases.intersection(progress.survivors ?? [])
@@ -42,13 +45,11 @@ struct ProgressChecker: Checker {
             missing.append("\(Figures.quantity(alive.count, "abandoned lease")) did not expire")
         }
         guard missing.isEmpty else {
-            let wasInterrupted = history.events(of: Undecided.self).map(\.event).contains(
-                .unfinished
-            )
             // A lab that was killed has recorded no interruption.
             let hasNoAnswer =
-                progress.writers.isEmpty && progress.lastError == nil && failedRead == nil
-            if wasInterrupted || hasNoAnswer { return .undecided(Self.earlyEnd) }
+                progress.writers.isEmpty && progress.writeError ?? progress.readError == nil
+                && failedRead == nil
+            if course.wasInterrupted || hasNoAnswer { return .undecided(Self.earlyEnd) }
             return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
         }
         // A client that follows the leader also commits the writes for a member that is down.
@@ -60,7 +61,8 @@ struct ProgressChecker: Checker {
         guard down.isEmpty else {
             return .undecided("Writes committed, but \(down.joined(separator: ", ")) stayed down.")
         }
-        return .met(self.evidence(of: progress, in: course, error: error))
+        let evidence = self.evidence(of: progress, in: course, error: error)
+        return failedKind ?? .met(evidence + [requests.omission].compactMap(\.self))
     }
 
     /// The watches that are behind, and the members without one, in words.
@@ -101,6 +103,13 @@ struct ProgressChecker: Checker {
         let writers = apiservers.isEmpty ? progress.writers : apiservers
         let route = history.hasEtcdAPI ? "endpoint" : "client"
         var evidence = [Evidence(writers.count, progress.plan.needsOnlyOne ? route : server)]
+        if let members = history.events(of: FinalCatchUpEvent.self).last?.event.members,
+            !members.isEmpty
+        {
+            evidence.append(
+                Evidence(members.count, "member caught up", plural: "members caught up")
+            )
+        }
         if !history.watches.isEmpty {
             evidence.append(
                 Evidence(

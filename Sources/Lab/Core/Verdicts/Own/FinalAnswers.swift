@@ -7,6 +7,11 @@ import Timelines
 ///
 /// Without them, a healthy queue looks as if it had lost its last jobs.
 struct FinalAnswers {
+    private static let earlyEnd = Undecided(
+        .noFinalRead,
+        "The run ended before its final requests, so no checker can judge it."
+    )
+
     /// Set if a request has no answer at all, or none through a member that should serve it.
     private(set) var missing: Undecided?
     /// Set if a request may have changed the data although its answer did not arrive.
@@ -22,12 +27,13 @@ struct FinalAnswers {
             if attemptsOf[request] == nil { requests.append(request) }
             attemptsOf[request, default: []].append(attempt)
         }
-        if requests.count < history[.finalRequests].flatMap({ Int($0) }) ?? 0 {
-            self.missing = Undecided(.noFinalRead, "The run ended before its final requests.")
-        }
+        let readers = Self.dueMembers(for: .read, in: course)
+        let writers = Self.dueMembers(for: .write, in: course)
         for request in requests {
             let attempts = attemptsOf[request, default: []]
-            self.missing = self.missing ?? Self.lack(of: request, among: attempts, in: course)
+            let due = request.isReadOnly ? readers : writers
+            self.missing =
+                self.missing ?? Self.lack(of: request, among: attempts, due: due, in: history)
             guard !request.isReadOnly, let unknown = attempts.first(where: { $0.outcome == .info })
             else { continue }
             self.lost = Undecided(
@@ -35,24 +41,47 @@ struct FinalAnswers {
                 "\(Self.words(for: unknown, of: request, in: history)) It is not readOnly, so it may have removed data."
             )
         }
+        if self.missing == nil, requests.count < history[.finalRequests].flatMap({ Int($0) }) ?? 0 {
+            self.missing = Self.earlyEnd
+        }
     }
 
     private static func lack(
         of request: OwnRequest,
         among attempts: [Operation],
-        in course: RunCourse
+        due: [String],
+        in history: History
     ) -> Undecided? {
-        let history = course.history
-        let served = Set(attempts.filter { $0.outcome == .ok }.map(\.member))
-        let servers = history.membersServingTogether(request.isReadOnly ? .read : .write)
-        let failure = attempts.last { attempt in
-            guard !served.isEmpty else { return true }
-            guard attempt.member >= 0, !served.contains(attempt.member) else { return false }
-            let member = history.members[Int(attempt.member)]
-            return servers.contains(member) && !course.faults.haveDamaged(member, at: attempt.call)
+        func attemptsThrough(_ member: String) -> [Operation] {
+            attempts.filter { $0.member >= 0 && history.members[Int($0.member)] == member }
         }
-        return failure.map {
-            Undecided(.noFinalRead, Self.words(for: $0, of: request, in: history))
+        func failure(_ attempt: Operation?, remedy: String) -> Undecided {
+            guard let attempt else { return Self.earlyEnd }
+            let words = Self.words(for: attempt, of: request, in: history)
+            return Undecided(.noFinalRead, "\(words) \(remedy)")
+        }
+        guard attempts.contains(where: { $0.outcome == .ok }) else {
+            return failure(
+                attempts.last,
+                remedy:
+                    "No member answered it. Read their logs, or raise finalTimeout if they are only slow."
+            )
+        }
+        let silent = due.first { !attemptsThrough($0).contains { $0.outcome == .ok } }
+        return silent.map {
+            failure(
+                attemptsThrough($0).last,
+                remedy: "Read logs/\($0).log, or raise finalTimeout if \($0) is only slow."
+            )
+        }
+    }
+
+    /// The members that must answer, in the order in which the lab asks them.
+    private static func dueMembers(for wanted: OperationClass, in course: RunCourse) -> [String] {
+        let due = course.history.membersDueToAnswer(wanted)
+        let start = course.timeline.start(of: .final) ?? .max
+        return course.timeline.voters(at: start).filter {
+            due.contains($0) && !course.faults.haveDamaged($0, at: .max)
         }
     }
 

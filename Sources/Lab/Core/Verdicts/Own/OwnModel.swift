@@ -20,15 +20,16 @@ struct OwnModel: ValueModel {
         let claims = properties.filter { $0.finding == .violated }
         var outcome = CheckOutcome()
         var results: [ExpectationResult] = []
+        // A checker that lacks the final answers may fail for that reason.
         let obstacle =
-            Self.failure(in: history) ?? finals.missing ?? (claims.isEmpty ? nil : finals.lost)
+            finals.missing ?? Self.failure(in: history) ?? (claims.isEmpty ? nil : finals.lost)
         if var obstacle {
             if let claim = claims.first {
                 obstacle.sentence +=
                     " The checker's claim on \(claim.quotedName) does not count\(claim.quote)"
             }
             outcome.undecided = [obstacle]
-            results = [.undecided(obstacle.sentence).named(.checker)]
+            results = [.undecided(obstacle).named(.checker)]
         } else {
             outcome.violations = claims.map { $0.violation(in: history) }
             outcome.undecided = properties.filter { $0.finding == .undecided }.map(\.doubt)
@@ -108,10 +109,8 @@ extension PropertyEvent {
         let result: ExpectationResult
         switch self.finding {
         case .checked: result = .met([Evidence(self.count, "check")])
-        case .undecided: result = .undecided(self.doubt.sentence)
-        case .violated:
-            let violation = self.violation(in: history)
-            result = .violated(violation.sentence, witness: violation.detail)
+        case .undecided: result = .undecided(self.doubt)
+        case .violated: result = .violated(self.violation(in: history))
         }
         return result.named(
             CheckName(

@@ -28,6 +28,8 @@ package struct OwnWorkload: Sendable, Hashable {
     /// Whether the lab asks the generator for each request, and shows it the client's last operation.
     package var showsAnswers = false
     package var checkTimeout = Self.checkTimeoutDefault
+    /// The time for one final request through one member, with its repetitions.
+    package var finalTimeout = Duration.seconds(60)
 
     package var first: [OwnRequest] { self.writtenFirst.map(\.request) }
     package var final: [OwnRequest] { self.writtenFinal.map(\.request) }
@@ -76,6 +78,16 @@ extension OwnWorkload {
             "Requests after the recovery, through each member; own only.",
             check: { $0.writtenFinal = Self.requests(in: $1, &$2) },
             write: { $0.writtenFinal.isEmpty ? nil : .array($0.writtenFinal.map(\.json)) }
+        )
+        keys.add(
+            "finalTimeout",
+            .duration,
+            "The time that a member has to answer a final request; own only. Default: 1m.",
+            check: { own, value, problems in
+                guard let length = value.length(of: "timeout", &problems) else { return }
+                own.finalTimeout = .nanoseconds(length)
+            },
+            write: { $0.writtenFinal.isEmpty ? nil : .string(SpanText.whole($0.finalTimeout)) }
         )
         keys.add(
             "answers",

@@ -10,7 +10,7 @@ import Workloads
 /// connection. Either could hold or lose a lock, and make a checker convict a healthy system.
 struct OwnProbe: Sendable {
     /// The number of requests after which it takes it that the generator has none of the wanted class.
-    private static let requestsMax = 200
+    static let requestsMax = 200
 
     /// That of the load's client, from 1.
     private let number: Int
@@ -35,20 +35,22 @@ struct OwnProbe: Sendable {
         return isLoading ? await self.watchLoad(for: wanted) : await self.send(until: wanted)
     }
 
+    /// Sends the idle client's next request; nil if the generator has failed.
+    func sendNext() async -> (request: OwnRequest, outcome: Outcome, error: String)? {
+        guard let request = await self.generator.next(for: self.number) else { return nil }
+        let result = await self.client.send(request, label: History.probeLabel, for: self.number)
+        await self.generator.note(result.id, of: self.number)
+        return (request, result.outcome, result.error)
+    }
+
     /// Sends the idle client's requests until one has the wanted class.
     private func send(until wanted: OperationClass) async -> String? {
         var error: String?
         for _ in 0..<Self.requestsMax {
-            guard let request = await self.generator.next(for: self.number) else { return nil }
-            let result = await self.client.send(
-                request,
-                label: History.probeLabel,
-                for: self.number
-            )
-            await self.generator.note(result.id, of: self.number)
+            guard let result = await self.sendNext() else { return nil }
             error = result.outcome == .ok ? nil : result.error
             // Each further timeout would take seconds.
-            if request.isReadOnly == (wanted == .read) || result.outcome == .info { break }
+            if result.request.isReadOnly == (wanted == .read) || result.outcome == .info { break }
         }
         return error
     }

@@ -115,12 +115,13 @@ struct RunFinale: Sendable {
         return silent
     }
 
-    /// Whether a member has served before, and its final reads would be compared with the others'.
+    /// Whether a member of a system must answer, or has served before and its final reads would be compared.
     private func mayReturn(_ member: String) -> Bool {
         self.recorder.inspect { history in
             let index = history.members.firstIndex(of: member)
-            let comparesReads = history.model.countsLostWrites && !history.model.hasRevisions
-            return comparesReads
+            guard !history.model.hasRevisions else { return false }
+            if history.membersDueToAnswer(.read).contains(member) { return true }
+            return history.model.countsLostWrites
                 && history.operations.contains { Int($0.member) == index && $0.outcome == .ok }
         }
     }

@@ -170,11 +170,18 @@ struct RunPhases: Sendable {
         await canary?.stop()
         await awaitPrograms()
         try await self.programs?.finish()
-        guard session.experiment.hasWorkload else { return session.enter(.final) }
+        let catchUp = isHealed == true ? self.supervision.map(FinalCatchUp.init) : nil
+        guard session.experiment.hasWorkload else {
+            session.enter(.final)
+            try await catchUp?.run()
+            return
+        }
         if let generator = session.generator {
             if isHealed == true { _ = await self.healer?.restartFencedMembers() }
             session.enter(.final)
-            return try await OwnFinale(generator, on: self.target, session: session).run()
+            return try await OwnFinale(generator, on: self.target, session: session).run(
+                awaitingMembers: catchUp
+            )
         }
 
         // Without a promise of fresh reads, the members may agree on data that the last fault has already lost.
@@ -194,6 +201,8 @@ struct RunPhases: Sendable {
         if needsOnlyOne, !unread.isEmpty, unread.count < self.target.routes.count {
             session.note("no final read succeeded through \(unread.joined(separator: ", "))")
         }
+        // It follows the last writes, so a member that has stopped replicating is behind by now.
+        try await catchUp?.run()
         if session.experiment.expectations.agreement, !session.lacks.contains(.hashes) {
             let wait = session.board.beginWait(for: "the members' hashes")
             defer { session.board.end(wait) }

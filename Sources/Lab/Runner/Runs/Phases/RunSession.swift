@@ -257,6 +257,21 @@ package final class RunSession: Sendable {
         }
     }
 
+    /// False once the lab has waited for a recovery in vain, after which it does not wait long again.
+    var hasRecovered: Bool {
+        self.recorder.inspect { history in
+            !history.events(of: Undecided.self).contains {
+                [.noRecovery, .faultNotHealed].contains($0.event.reason)
+            }
+        }
+    }
+
+    /// The time for a final request of an own workload; nil in any other phase, or without a recovery.
+    var finalTimeout: Duration? {
+        guard self.board.snapshot.phase == .final, self.hasRecovered else { return nil }
+        return self.experiment.own?.finalTimeout
+    }
+
     /// Records the harness delays since `start`.
     func record(_ delays: [LabDelay], since start: Int64) {
         for delay in delays where delay.time >= start {

@@ -198,7 +198,9 @@ package final class RunSupervision: Sendable {
     func recordDelays(since start: Int64) async {
         let recorder = self.session.recorder
         do {
-            guard case .delays(let delays, let fileReads) = try await self.client.send(.delays)
+            guard
+                case .delays(let delays, let fileReads, let interruptedCalls) =
+                    try await self.client.send(.delays)
             else { return }
             self.session.record(
                 delays.map {
@@ -211,6 +213,11 @@ package final class RunSupervision: Sendable {
                 since: start
             )
             self.record(fileReads ?? [:], since: start)
+            for (member, times) in (interruptedCalls ?? [:]).sorted(by: { $0.key < $1.key }) {
+                for time in times.map({ $0 - recorder.clock.origin }) where time >= start {
+                    recorder.record(InterruptedCallEvent(member: member), at: time)
+                }
+            }
         } catch {
             recorder.doubt(.labFailure, "The supervisor's delays could not be retrieved: \(error).")
         }

@@ -20,7 +20,7 @@ actor SystemClient: ValueClient {
     private let outsideSyncs: OutsideSyncs?
     private let errors: ErrorLabels
     private let session: RunSession
-    private let timeout: Duration
+    private var timeout: Duration
     private let processCount: Int
     private var isShutDown = false
     private var hasDoubted = false
@@ -98,6 +98,8 @@ actor SystemClient: ValueClient {
             )
             throw .init(outcome: .fail, label: History.notSent + "undeclared operation")
         }
+        let start = ContinuousClock.now
+        defer { self.extendTimeout(after: message, took: ContinuousClock.now - start) }
         let answer: ClientAnswer
         do throws(ClientProcess.Mishap) {
             answer = try await process.perform(request, timeout: self.timeout)
@@ -125,6 +127,15 @@ actor SystemClient: ValueClient {
             outcome: answer.outcome == .fail ? .fail : .info,
             label: label.isEmpty ? answer.outcome.rawValue : label
         )
+    }
+
+    /// A final read returns all the data of a run, so one that has used up its time gets twice as much.
+    private func extendTimeout(after message: ValueMessage, took time: Duration) {
+        guard time > self.timeout * 0.9, self.timeout < .seconds(30), self.session.generator == nil,
+            !message.steps.contains(where: \.verb.isWrite),
+            self.session.board.snapshot.phase == .final
+        else { return }
+        self.timeout *= 2
     }
 
     private func recordSource(of answer: ClientAnswer, to id: OperationID, declared: [String]) {

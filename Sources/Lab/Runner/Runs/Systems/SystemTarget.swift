@@ -109,6 +109,8 @@ struct SystemTarget: LoadTarget {
     private func newClient(_ number: Int?, of member: ResolvedMember) -> SystemClient {
         let experiment = self.supervision.session.experiment
         let isCanary = number == experiment.clients
+        let labTimeout =
+            self.supervision.session.finalTimeout ?? max(experiment.timeout, .seconds(5))
         let directory = ClusterDirectory(path: self.cluster.stateDirectory)
         return SystemClient(
             { self.system.clientPlan(for: member, of: self.cluster) },
@@ -119,7 +121,7 @@ struct SystemTarget: LoadTarget {
             outsideSyncs: OutsideSyncs(of: self.cluster, runtimeDirectory: directory.runtimePath),
             errors: self.errors,
             session: self.supervision.session,
-            timeout: number == nil ? max(experiment.timeout, .seconds(5)) : experiment.timeout,
+            timeout: number == nil ? labTimeout : experiment.timeout,
             processCount: isCanary ? 2 * self.canaryOpenMax : 1
         )
     }

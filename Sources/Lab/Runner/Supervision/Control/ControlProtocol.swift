@@ -53,6 +53,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case login([String: String])
     /// Wait until these members serve, for a caller outside their network; answered by `done`.
     case awaitReady(members: [String], limit: Duration, advice: String)
+    /// Run `maintenance.caughtUp` once for a member of a system; answered by `done` if it succeeds.
+    case checkCatchUp(member: String)
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
@@ -69,8 +71,8 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case files([String])
     case fault(FaultRecord)
     case faults([FaultRecord])
-    /// The lab's own delays and its reads of each member's files, their times on the monotonic clock.
-    case delays([LabDelay], fileReads: [String: [FileRead]]?)
+    /// The lab's own delays, and each member's file reads and interrupted calls, on the monotonic clock.
+    case delays([LabDelay], fileReads: [String: [FileRead]]?, interruptedCalls: [String: [Int64]]?)
     case containers([ContainerRecord])
     /// Nil if the member did not answer.
     case roundTrip(Duration?)

@@ -318,7 +318,8 @@ extension Supervisor {
             let apiDelays = await self.faults.apiserverLinks?.delays ?? []
             return .delays(
                 await self.roster.fabric.delays.delays + self.observer.delays + apiDelays,
-                fileReads: await self.roster.launchers.processes?.fileReads
+                fileReads: await self.roster.launchers.processes?.fileReads,
+                interruptedCalls: await self.roster.launchers.processes?.interruptedCalls
             )
         case .mappedFiles:
             var files: [String] = []
@@ -338,6 +339,8 @@ extension Supervisor {
             )
         case .roundTrip(let one, let other):
             return .roundTrip(await self.roster.fabric.roundTrip(from: one, to: other))
+        case .checkCatchUp(let name):
+            try await ServiceAdmin(admin: self.admin).checkCatchUp(of: name)
         case .lostHosts(let hosts): try await self.noteLostHosts(hosts)
         case .login(let variables):
             // A command without an agent, such as a monitor's status, must not cut off an operation.

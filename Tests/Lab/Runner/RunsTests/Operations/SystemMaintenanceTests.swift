@@ -150,6 +150,23 @@ import Testing
         )
     }
 
+    @Test(arguments: [("nobody", 0), ("db2", 2)])
+    func `each member must catch up at the end of a run`(stuck: String, status: Int32) async throws
+    {
+        let experiment = """
+            workload: none
+            program: {command: [sleep, "1000"]}
+            duration: 2s
+            schedule: [{at: 500ms, fault: kill db2, for: 500ms}]
+            """
+        let shell = try Shell(experiment: experiment, cluster: "./toy.yaml")
+        let command = "timeout: 5s\n        caughtUp: [test, '{name}', '!=', \(stuck)]"
+        try Self.write(Self.cluster.replacing("timeout: 5s", with: command), in: shell)
+        let result = try await shell.tern("run", "try.yaml")
+        #expect(result.status == status, "\(result.output)\(result.errors)")
+        #expect(result.output.contains("db2 did not catch up") == (stuck == "db2"))
+    }
+
     @Test func `a hand-over that fails still explains the old leader's exit`() async throws {
         let experiment = """
             workload: none

@@ -20,6 +20,11 @@ extension ServiceAdmin {
         }
     }
 
+    func checkCatchUp(of name: String) async throws {
+        guard let member = self.cluster[name] else { throw ControlError("\(name) is no member") }
+        try await self.run(.caughtUp, for: member, on: member)
+    }
+
     func awaitCatchUp(of member: ResolvedMember) async throws {
         _ = try await self.persist("get \(member.name) to catch up") {
             try await self.run(.caughtUp, for: member, on: member)
