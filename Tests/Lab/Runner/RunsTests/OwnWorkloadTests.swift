@@ -158,7 +158,7 @@ import Testing
         )
         try shell.write(
             """
-            import json, os, sys
+            import json, os, sys, time
             for r in map(json.loads, sys.stdin):
                 answer = {"outcome": "ok"} if r["op"] == "open" else \(expression)
                 print(json.dumps({"id": r["id"], **answer}), flush=True)
@@ -196,9 +196,51 @@ import Testing
         self.expect(try await shell.ternWithoutRoot("run try.yaml"), 2, "transfer")
     }
 
+    @Test func `a final request may take longer than those of the load`() async throws {
+        let shell = try await self.shell(workload: "final: [{op: drain}]")
+        try self.answer(
+            with: #"r["op"] == "drain" and time.sleep(7) or {"outcome": "ok"}"#,
+            in: shell
+        )
+        self.expect(try await shell.ternWithoutRoot("run try.yaml"), 0, "Holds")
+    }
+
+    @Test func `a kind of request that never works again is found after the load`() async throws {
+        let shell = try await self.shell(
+            keys: "schedule: [{at: 1500ms, fault: pause db1}]",
+            step: #"print('{"op": "incr"}')"#
+        )
+        let isLocked =
+            #"r["op"] == "incr" and '"event":"fault"' in open("run/history.jsonl").read()"#
+        try self.answer(
+            with: #"{"outcome": "fail", "error": "locked"} if \#(isLocked) else {"outcome": "ok"}"#,
+            in: shell
+        )
+        let result = try await shell.ternWithoutRoot("run try.yaml --out run")
+        self.expect(result, 2, #"The request "incr" worked at first"#)
+    }
+
+    @Test func `the checker's files and another checker's report describe the real outcomes`()
+        async throws
+    {
+        let shell = try await self.shell(checker: #"cat >analysis; echo '{"violated":"p"}'"#)
+        self.expect(try await shell.ternWithoutRoot("run try.yaml --out run"), 1, "is violated")
+        #expect(try Files.readText(shell.path("analysis")).contains(#""outcome":"ok""#))
+
+        let history = try Files.readText(shell.path("run/history.jsonl"))
+        try shell.write(#"echo '{"violated":"zebra"}'"#, to: "other.sh")
+        let check = try await shell.tern("check", "run", "--checker", "sh other.sh")
+        self.expect(check, 1, "tern report run --checker 'sh other.sh'")
+        self.expect(try await shell.tern("report", "run", "--checker", "sh other.sh"), 1, "zebra")
+        for name in ["report.html", "junit.xml", "verdict.json"] {
+            #expect(try Files.readText(shell.path("run/\(name)")).contains("zebra"), "\(name)")
+        }
+        #expect(try Files.readText(shell.path("run/history.jsonl")) == history)
+    }
+
     @Test func `no claim counts without the final answer`() async throws {
         let shell = try await self.shell(
-            workload: "final: [{op: add, key: [not, a, text]}]",
+            workload: "final: [{op: add, key: [not, a, text]}], finalTimeout: 2s",
             checker: #"echo '{"violated":"kept"}'"#
         )
         self.expect(try await shell.ternWithoutRoot("run try.yaml"), 2, "The final request \"add\"")

@@ -60,8 +60,10 @@ package struct RunFiles: Sendable {
     }
 
     /// Reads the run, judges it, and works out its report.
-    package func report() throws(UnusableFile) -> RunReport {
-        let record = try self.record()
+    package func report() throws(UnusableFile) -> RunReport { self.report(of: try self.record()) }
+
+    /// The same for a record of this run that has been read already.
+    package func report(of record: RunRecord) -> RunReport {
         let history = record.history
         var details = record.details
         if details.id.isEmpty { details.id = self.name }

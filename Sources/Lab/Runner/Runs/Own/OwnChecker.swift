@@ -26,6 +26,8 @@ package struct OwnChecker: Sendable {
             let blind = try await Self.withScratchDirectory {
                 try await self.check(history, hidingOutcomes: true, in: $0)
             }
+            // It may write files anywhere, and those must describe the real outcomes.
+            _ = try await Self.withScratchDirectory { try await self.check(history, in: $0) }
             let names = blind.properties.filter { $0.finding == .violated }.map(\.name)
             for index in properties.indices where properties[index].finding == .violated {
                 properties[index].needsNoAnswer = names.contains(properties[index].name)
@@ -34,10 +36,14 @@ package struct OwnChecker: Sendable {
         return properties + [CheckerEvent(failure: failure)]
     }
 
-    /// The history with this checker's findings in place of the recorded ones.
-    package func judging(_ history: History) async throws -> History {
+    /// The history with the findings of a shell command in place of the recorded ones.
+    ///
+    /// The user waits for this checker, and can interrupt it, so it may take a day.
+    package static func judging(_ history: History, with command: String) async throws -> History {
+        var program = Service()
+        program.command = ["/bin/sh", "-c", command]
         let events = try await Self.withScratchDirectory {
-            try await self.events(for: history, in: $0)
+            try await Self(program, timeout: .seconds(86_400)).events(for: history, in: $0)
         }
         var history = history
         let time = history.events.last?.time ?? 0

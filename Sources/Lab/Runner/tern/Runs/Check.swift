@@ -2,7 +2,7 @@ import ArgumentParser
 import Basics
 import Checkers
 import ClusterCommands
-import ClusterModel
+import Clusters
 import Foundation
 import Histories
 import Platform
@@ -219,7 +219,8 @@ struct CheckCommand: AsyncParsableCommand {
     private func judge() async throws {
         var record = try await Self.record(self.file)
         if let command = self.checker {
-            record.history = try await self.judging(record.history, with: command)
+            if !record.history.hasOwnWorkload { try self.refuseChecker() }
+            record.history = try await OwnChecker.judging(record.history, with: command)
         }
         if self.serializableReadsMayBeStale {
             record.expectations.serializableReadsMayBeStale = true
@@ -228,15 +229,11 @@ struct CheckCommand: AsyncParsableCommand {
         if let level = self.isolation { record.expect(level) }
         let text = CheckText(record)
         print(self.options.output == .json ? text.json : Screen.output.prose(text.text))
+        if let command = self.checker, RunFiles(path: self.file).hasHistory {
+            let line = ShellWord.line(["tern", "report", self.file, "--checker", command])
+            note("note: the run's report has the recorded findings; replace them with \(line)")
+        }
         throw ExitCode(text.judgement.status.exitCode)
-    }
-
-    /// The user waits for this checker, and can interrupt it, so it may take a day.
-    private func judging(_ history: History, with command: String) async throws -> History {
-        if !history.hasOwnWorkload { try self.refuseChecker() }
-        var program = Service()
-        program.command = ["/bin/sh", "-c", command]
-        return try await OwnChecker(program, timeout: .seconds(86_400)).judging(history)
     }
 
     private func refuseChecker() throws {

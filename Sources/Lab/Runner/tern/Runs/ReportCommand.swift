@@ -8,7 +8,7 @@ import Foundation
 import Platform
 import Reports
 
-struct ReportCommand: ParsableCommand {
+struct ReportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
         abstract: "Regenerate the report of a recorded run or set.",
@@ -32,6 +32,14 @@ struct ReportCommand: ParsableCommand {
     @Option(help: "Report format.")
     var format = ReportForm.html
 
+    @Option(
+        help: ArgumentHelp(
+            "Shell command that judges a run of an own workload, in place of the recorded findings. The history stays as it is.",
+            valueName: "command"
+        )
+    )
+    var checker: String?
+
     @OptionGroup var options: OutputOptions
 
     /// Regenerates the reports of a set from its samples.
@@ -45,12 +53,28 @@ struct ReportCommand: ParsableCommand {
         throw ExitCode(report.status.exitCode)
     }
 
-    func run() throws {
+    private func report(of files: RunFiles) async throws -> RunReport {
+        var record = try files.record()
+        if let command = self.checker {
+            guard record.history.hasOwnWorkload else {
+                throw UnusableFile("\(self.directory) has no own workload. Remove --checker.")
+            }
+            record.history = try await OwnChecker.judging(record.history, with: command)
+        }
+        return files.report(of: record)
+    }
+
+    func run() async throws {
         if let (set, path) = try RunSet.named(self.directory) {
+            guard self.checker == nil else {
+                throw UnusableFile(
+                    "\(self.directory) is a set of runs. Give --checker the directory of one run."
+                )
+            }
             return try self.run(set.report, in: RunDirectory(existing: path))
         }
         let files = try RunFiles(named: self.directory)
-        let report = try files.report()
+        let report = try await self.report(of: files)
         let page = "\(files.path)/\(ReportForm.html.fileName)"
         let target = self.out ?? (self.format == .html ? page : "-")
         if target == "-" {
