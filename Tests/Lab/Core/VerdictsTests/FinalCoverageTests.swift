@@ -76,13 +76,17 @@ import Verdicts
             try self.send("put", error: error, label: History.probeLabel)
         }
 
-        func judgement(finding: PropertyEvent.Finding? = .checked) -> Judgement {
+        func judgement(
+            finding: PropertyEvent.Finding? = .checked,
+            writeOutage: Int64? = nil
+        ) -> Judgement {
             var script = self
             if let finding { script.record(PropertyEvent("kept", finding)) }
             script.record(CheckerEvent(failure: nil))
             var expectations = Expectations()
             (expectations.agreement, expectations.linearizable) = (false, false)
             (expectations.lostAcks, expectations.progress) = (nil, true)
+            expectations.writeOutage = writeOutage
             return Judgement(of: script.history, held: expectations)
         }
 
@@ -116,6 +120,21 @@ import Verdicts
         #expect(progress.doubt?.reason == (status == .holds ? nil : .noRecovery))
         #expect((progress.sentence + progress.evidence).contains("\"incr\""))
         #expect(progress.sentence.contains("locked") == (status == .inconclusive))
+    }
+
+    @Test func `a higher rate is not advised while a kind of request never succeeds`() throws {
+        var script = Script()
+        script.record(RunPhase.setup)
+        script.record(RunPhase.load)
+        for _ in 0..<10 {
+            try script.send("put")
+            try script.send("incr", error: "locked")
+        }
+        script.record(RunPhase.recovery)
+        try script.proveProgress()
+        let judgement = script.judgement(writeOutage: 1)
+        try #require(judgement.results.first { $0.name == .writeOutage }?.status == .inconclusive)
+        #expect(judgement.remarks.contains { $0.hasPrefix("Next: remove the cause") })
     }
 
     @Test func `a kind has recovered if it succeeds in the lab's last requests`() throws {
