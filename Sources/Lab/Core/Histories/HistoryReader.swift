@@ -26,16 +26,16 @@ public struct HistoryReader: Sendable {
     private var lineBytesMax: Int { self.version == nil ? 16 << 20 : 1 << 30 }
 
     private var hasNestingAndLocks: Bool {
-        self.version ?? 0 >= HistoryWriter.formatVersionWithNestingAndLocks
+        self.version ?? 0 >= FirstVersion.nestingAndLocks
     }
 
     private var hasValueSteps: Bool {
-        self.version ?? 0 >= HistoryWriter.formatVersionWithValueSteps
+        self.version ?? 0 >= FirstVersion.valueSteps
     }
 
-    private var needsEnd: Bool { self.version ?? 0 >= HistoryWriter.formatVersionWithEnd }
+    private var needsEnd: Bool { self.version ?? 0 >= FirstVersion.end }
 
-    var hasSubject: Bool { self.version ?? 0 >= HistoryWriter.formatVersionWithSubject }
+    var hasSubject: Bool { self.version ?? 0 >= FirstVersion.subject }
 
     /// A fact of the header that every invocation needs.
     private var hasRevisions = true
@@ -109,6 +109,24 @@ public struct HistoryReader: Sendable {
     private mutating func isAtLineEnd() -> Bool {
         self.json.take("\n") || self.json.position >= self.json.limit
     }
+}
+
+/// The versions of the format that changed how a line is read.
+private enum FirstVersion {
+    /// Requests have users and change roles.
+    static let users: Int64 = 2
+    /// Nested transactions, and lock and election requests.
+    static let nestingAndLocks: Int64 = 3
+    /// The store may have other clients.
+    static let foreignWrites: Int64 = 4
+    /// No verdict depends on the text of an event.
+    static let typedEvents: Int64 = 5
+    /// Transactions of steps without revisions.
+    static let valueSteps: Int64 = 8
+    /// The header field `subject`, and the verb of each operation of a system.
+    static let subject: Int64 = 10
+    /// Declared exits, own workloads and a closing event.
+    static let end: Int64 = 11
 }
 
 /// Why a line cannot be although it is JSON; the reader adds which line.
@@ -189,7 +207,7 @@ extension HistoryReader {
         guard let version = fields.first(where: { $0.name == "version" })?.value else {
             throw Malformed("is a header without a version")
         }
-        let known = HistoryWriter.formatVersion...HistoryWriter.formatVersionMax
+        let known = 1...HistoryWriter.formatVersion
         guard let number = Int64(version), known.contains(number) else {
             throw Malformed(
                 "has format version \(version), but only versions \(known.lowerBound) to "
@@ -199,7 +217,7 @@ extension HistoryReader {
         self.version = number
         for field in fields where field.name != "version" {
             if field == HistoryWriter.foreignWrites,
-                number >= HistoryWriter.formatVersionWithForeignWrites
+                number >= FirstVersion.foreignWrites
             {
                 self.history.hasForeignWrites = true
             } else if field.name == HeaderKey.subject.rawValue {
@@ -234,7 +252,7 @@ extension HistoryReader {
     private mutating func fields() throws -> HistoryLine {
         var line = HistoryLine()
         // In version 1 these names are anybody's.
-        let hasUsers = self.version ?? 0 >= HistoryWriter.formatVersionWithUsers
+        let hasUsers = self.version ?? 0 >= FirstVersion.users
         try self.eachField { reader, name in
             switch name {
             case .id: line.id = try reader.json.int64()
@@ -425,10 +443,10 @@ extension HistoryReader {
         }
         guard let time else { throw Malformed("has no integer time in nanoseconds") }
         event.time = try Self.possible(time)
-        if self.version ?? 0 < HistoryWriter.formatVersionWithTypedEvents {
+        if self.version ?? 0 < FirstVersion.typedEvents {
             event.migrateFromVersion4()
         }
-        if self.version ?? 0 <= HistoryWriter.formatVersionWithTypedEvents {
+        if self.version ?? 0 <= FirstVersion.typedEvents {
             event.migrateFromVersion5()
         }
         if !self.needsEnd { event.migrateFromVersion10() }

@@ -6,7 +6,7 @@ import Basics
 /// is complete with its newline, so that a crash can cut the last line only.
 ///
 /// ```
-/// {"type":"header","version":1,"seed":7,"store":"etcd 3.4.23"}
+/// {"type":"header","version":12,"seed":7,"store":"etcd 3.4.23"}
 /// {"type":"invoke","id":0,"process":3,"time":12,"member":"n1","f":"write","ops":[
 ///     {"op":"put","key":"a","value":"1"}]}
 /// {"type":"ok","id":0,"time":40,"revision":2,"term":2,"results":[{}]}
@@ -18,6 +18,7 @@ import Basics
 /// {"type":"watch","process":9,"member":"n3","watch":0,"time":60,"revision":2,"events":[
 ///     {"key":"a","value":"1","create":2,"mod":2,"version":1}]}
 /// {"type":"event","time":70,"event":"leader","member":"n2","term":3}
+/// {"type":"event","time":1050,"event":"end"}
 /// ```
 /// (broken here for width; a record is one line.) Fields that would hold zero, false or nothing are
 /// left out. A key or value is a JSON string when it is UTF-8, else `{"base64":"…"}`.
@@ -28,72 +29,20 @@ public struct HistoryWriter: Sendable {
         _modify { yield &self.json.bytes }
     }
     var json = JSONWriter(escapes: .numbered)
-    /// The version in the header that it has written.
-    private(set) var version = Self.formatVersion
 
-    /// The version of a history without users, which every reader knows.
-    public static let formatVersion: Int64 = 1
-    /// The version in which requests have users and change roles.
-    public static let formatVersionWithUsers: Int64 = 2
-    /// The version with nested transactions and with lock and election requests.
-    public static let formatVersionWithNestingAndLocks: Int64 = 3
-    /// The version in which the store may have other clients.
-    public static let formatVersionWithForeignWrites: Int64 = 4
-    /// The header field that says that it has.
+    /// The version of every new history; see "Versions" in `docs/reference/history-format.md`.
+    public static let formatVersion: Int64 = 12
+    /// The header field that says that the store has other clients.
     static let foreignWrites = LabEvent.Field("foreignWrites", "yes")
-    /// The version in which no verdict depends on the text of an event.
-    public static let formatVersionWithTypedEvents: Int64 = 5
-    /// The version with the canary's requests.
-    public static let formatVersionWithCanary: Int64 = 6
-    /// The version of the history of a system, whose responses have no revisions.
-    public static let formatVersionWithSystems: Int64 = 7
-    /// The version with transactions of steps without revisions.
-    public static let formatVersionWithValueSteps: Int64 = 8
-    /// The version in which a control plane has an endpoint.
-    public static let formatVersionWithEndpoint: Int64 = 9
-    /// The version with the pages, resource versions and bookmarks of the Kubernetes API.
-    private static let formatVersionWithAPIReads: Int64 = 9
-    /// The version with the header field `subject`, and with the verb of each operation of a system.
-    static let formatVersionWithSubject: Int64 = 10
-    /// The version with declared exits, own workloads and a closing event.
-    public static let formatVersionWithEnd: Int64 = 11
-    /// The name of that event.
+    /// The name of the event that closes a history.
     static let endEventName = "end"
-    /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 11
 
     public init() {}
 
     /// Appends the first line: facts about the run.
-    public mutating func header(
-        _ fields: [LabEvent.Field],
-        hasUsers: Bool = false,
-        hasForeignWrites: Bool = false,
-        versionMin: Int64 = Self.formatVersion
-    ) {
+    public mutating func header(_ fields: [LabEvent.Field], hasForeignWrites: Bool = false) {
         self.begin("header")
-        var needed = hasUsers ? Self.formatVersionWithUsers : Self.formatVersion
-        if hasForeignWrites { needed = Self.formatVersionWithForeignWrites }
-        if fields.contains(where: { $0.name == HeaderKey.system.rawValue }) {
-            needed = Self.formatVersionWithSystems
-        }
-        if fields.contains(where: { $0.name == HeaderKey.endpointCheck.rawValue }) {
-            needed = Self.formatVersionWithEndpoint
-        }
-        let expected = fields.first { $0.name == HeaderKey.expected.rawValue }?.value ?? ""
-        if expected.split(separator: " ").contains(where: { $0 == "apiReads" }) {
-            needed = max(needed, Self.formatVersionWithAPIReads)
-        }
-        if fields.contains(where: { $0.name == HeaderKey.subject.rawValue }) {
-            needed = Self.formatVersionWithSubject
-        }
-        if fields.contains(where: {
-            $0.name.prefix { $0 != "." } == HeaderKey.exits(ofService: nil)
-        }) {
-            needed = Self.formatVersionWithEnd
-        }
-        self.version = max(needed, versionMin)
-        self.number("version", self.version)
+        self.number("version", Self.formatVersion)
         if hasForeignWrites { self.field(Self.foreignWrites) }
         for field in fields { self.field(field) }
         self.endLine()
@@ -153,24 +102,14 @@ public struct HistoryWriter: Sendable {
         self.endLine()
     }
 
-    /// Appends the last line, by which a reader knows that nothing is missing; older versions have none.
+    /// Appends the last line, by which a reader knows that nothing is missing.
     public mutating func end(at time: Int64) {
-        guard self.version >= Self.formatVersionWithEnd else { return }
         self.event(LabEvent(time: time, name: Self.endEventName))
     }
 
     /// Appends a whole history: header, records in order of time, open operations without an end.
     public mutating func write(_ history: History) {
-        let isPlain = history.nestedCalls.isEmpty && history.lockCalls.isEmpty
-        var version = isPlain ? Self.formatVersion : Self.formatVersionWithNestingAndLocks
-        if history.hasValueTransactions { version = Self.formatVersionWithValueSteps }
-        if history.hasOwnWorkload { version = Self.formatVersionWithEnd }
-        self.header(
-            history.header,
-            hasUsers: history.hasUsers,
-            hasForeignWrites: history.hasForeignWrites,
-            versionMin: version
-        )
+        self.header(history.header, hasForeignWrites: history.hasForeignWrites)
         for record in HistoryRecord.ordered(of: history) {
             switch record {
             case .invoke(let id): self.invoke(id, of: history)

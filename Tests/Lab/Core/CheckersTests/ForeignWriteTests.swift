@@ -35,7 +35,7 @@ import Testing
         #expect(older.sweep.verdict != .valid && older.watch != .valid)
         var writer = HistoryWriter()
         writer.write(try HistoryReader.read(Array(Self.sample.utf8)))
-        #expect(writer.buffer.starts(with: Self.sample.utf8.prefix(50)))
+        #expect(try HistoryReader.read(writer.buffer).hasForeignWrites)
     }
 
     @Test(arguments: [

@@ -132,8 +132,8 @@ extension HistoryFileTests {
     @Test(
         arguments: [
             (
-                "{\"type\":\"header\",\"version\":12}",
-                "has format version 12, but only versions 1 to 11 are supported"
+                "{\"type\":\"header\",\"version\":13}",
+                "has format version 13, but only versions 1 to 12 are supported"
             ),
             ("{\"type\":\"header\",\"seed\":2}", "is a header without a version"),
             (

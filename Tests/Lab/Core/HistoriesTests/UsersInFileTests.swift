@@ -14,26 +14,20 @@ import Testing
 
         """
 
-    private static func written(_ history: History) -> String {
-        var writer = HistoryWriter()
-        writer.write(history)
-        return String(decoding: writer.buffer, as: UTF8.self)
-    }
-
     @Test func `users and changes of roles are read, and written as they were`() throws {
         let history = try HistoryReader.read(Array(Self.sample.utf8))
         #expect(history.accessChanges[0].permission?.use == .write)
         #expect(history.accessChanges[1] == AccessChange(.grantRole, role: "r1", user: "ann"))
         #expect(history.labels[Int(history.operations[2].user)] == "ann")
-        #expect(Self.written(history) == Self.sample)
+        #expect(history.writtenRecords == Self.sample.records)
     }
 
-    @Test func `version 1 keeps its number, and fields of these names mean nothing in it`() throws {
+    @Test func `fields of these names mean nothing in version 1`() throws {
         let start =
             #"{"type":"header","version":1}\#n{"type":"invoke","id":0,"process":0,"time":1,"f":"r","#
         let end = #""ops":[{"op":"range","key":"a"}]}\#n"#
         let history = try HistoryReader.read(Array((start + #""user":7,"access":[],"# + end).utf8))
-        #expect(Self.written(history) == start + end)
+        #expect(history.writtenRecords == (start + end).records)
     }
 
     @Test(arguments: [

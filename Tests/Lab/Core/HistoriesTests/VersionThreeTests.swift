@@ -31,9 +31,7 @@ import Testing
         #expect(executed == ["put a", "delete c", "range d"])
         #expect(history.lockCalls.map(\.action) == [.campaign, .resign])
         #expect(history.lockCalls[0].answer?.createRevision == 3)
-        var writer = HistoryWriter()
-        writer.write(history)
-        #expect(String(decoding: writer.buffer, as: UTF8.self) == Self.sample)
+        #expect(history.writtenRecords == Self.sample.records)
     }
 
     @Test(arguments: [

@@ -24,10 +24,11 @@ import Verdicts
             .contains(.incompleteHistory)
     }
 
-    @Test func `is written again byte for byte`() throws {
+    @Test func `is written again with only a new version`() throws {
         var writer = HistoryWriter()
         writer.write(try self.read(self.text))
-        #expect(String(decoding: writer.buffer, as: UTF8.self) == self.text)
+        let written = String(decoding: writer.buffer, as: UTF8.self)
+        #expect(written == self.text.replacing(#""version":11"#, with: #""version":12"#))
     }
 
     @Test func `its exits have their facts as values`() throws {

@@ -35,6 +35,7 @@ import Workloads
             )
             writer.completion(id, of: history)
         }
+        writer.end(at: 200_000_000)
         return writer.buffer
     }
 

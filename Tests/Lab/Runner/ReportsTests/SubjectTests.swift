@@ -23,10 +23,12 @@ import Verdicts
         RunReport(RunRecord(ofFile: history).judgement(), details: RunDetails()).text(as: .html)
     }
 
-    @Test func `is written again byte for byte`() throws {
+    @Test func `is written again with only a new version and an end`() throws {
         var writer = HistoryWriter()
         writer.write(try self.history())
-        #expect(String(decoding: writer.buffer, as: UTF8.self) == self.text)
+        let written = String(decoding: writer.buffer, as: UTF8.self).split(separator: "\n")
+        let expected = self.text.replacing(#""version":10"#, with: #""version":12"#)
+        #expect(written.dropLast() == expected.split(separator: "\n")[...])
     }
 
     @Test func `its verbs choose the model without a workload`() throws {

@@ -23,10 +23,12 @@ import Verdicts
         return record.judgement()
     }
 
-    @Test func `is written again byte for byte`() throws {
+    @Test func `is written again with only a new version and an end`() throws {
         var writer = HistoryWriter()
         writer.write(try HistoryReader.read(Array(self.text.utf8)))
-        #expect(String(decoding: writer.buffer, as: UTF8.self) == self.text)
+        let written = String(decoding: writer.buffer, as: UTF8.self).split(separator: "\n")
+        let expected = self.text.replacing(#""version":8"#, with: #""version":12"#)
+        #expect(written.dropLast() == expected.split(separator: "\n")[...])
     }
 
     @Test(arguments: [("[[],[]]", "[[]]"), ("readList", "cas"), (#","value":"a""#, "")])

@@ -106,7 +106,7 @@ import Testing
 
     @Test(arguments: [
         ([], "is empty"),
-        ([#"{"type":"header","version":12}"#], "has format version 12, but only"),
+        ([#"{"type":"header","version":13}"#], "has format version 13, but only"),
         ([#"{"type":"header"}"#], "is a header without a version"),
     ])
     func `refuses an empty file and a format it does not know`(

@@ -11,7 +11,7 @@ import Basics
 extension HistoryWriter {
     mutating func version7Request(_ operation: Operation, of history: History) {
         for step in history.valueSteps(of: operation) {
-            if self.version >= Self.formatVersionWithSubject { self.text("verb", step.verb.name) }
+            self.text("verb", step.verb.name)
             if step.verb == .cas {
                 let comparison = Comparison(key: step.key, target: .value, value: step.expected)
                 self.list("if", [comparison]) { $0.comparison($1, of: history) }

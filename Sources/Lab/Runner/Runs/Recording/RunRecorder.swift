@@ -108,11 +108,7 @@ package final class RunRecorder: Sendable {
         state.history.header = header
         state.history.hasForeignWrites = hasForeignWrites
         for member in members { _ = state.history.member(member) }
-        state.writer.header(
-            header,
-            hasForeignWrites: hasForeignWrites,
-            versionMin: HistoryWriter.formatVersionWithEnd
-        )
+        state.writer.header(header, hasForeignWrites: hasForeignWrites)
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
     }

@@ -88,14 +88,6 @@ import Workloads
         #expect(try self.judge(history).outcome.violations.isEmpty == namesVersion)
     }
 
-    @Test(arguments: zip(["linearizable apiReads watch", "linearizable watch"], [9, 1]))
-    func `these reads need version 9 of the history format`(expected: String, version: Int) {
-        var writer = HistoryWriter()
-        writer.header(HeaderKey.fields([.workload: "api", .expected: expected]))
-        let header = String(decoding: writer.buffer, as: UTF8.self)
-        #expect(header.contains("\"version\":\(version),"))
-    }
-
     @Test func `a file that weights a basic action gets other actions only by name`() {
         let options = WorkloadOptions(
             kind: .api,
