@@ -14,6 +14,9 @@ extension JSONText {
         }
     }
 
+    /// A list or mapping as one line of YAML, for a message.
+    package var inlineYAML: String { String(self.yaml(inlineFrom: 0).dropLast()) }
+
     /// The value as JSON that a YAML reader accepts too, which needs more escapes.
     package var prettyForYAML: String {
         self.pretty.unicodeScalars.map { scalar in

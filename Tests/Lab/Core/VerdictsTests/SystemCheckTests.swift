@@ -474,7 +474,9 @@ import Verdicts
     }
 
     @Test(arguments: ["register", "set"])
-    func `registers and sets are written with the steps of etcd, and read back`(_ workload: String) throws {
+    func `registers and sets are written with the steps of etcd, and read back`(
+        _ workload: String
+    ) throws {
         var script = Script(workload)
         script.put("a")
         script.put("b", .info)

@@ -38,6 +38,30 @@ import Workloads
         }
     }
 
+    @Test(arguments: [
+        ("['a.*b']", #"write {pattern: "a.*b"} if it is one, or else {literal: "a.*b"}"#),
+        ("['a, b.+']", #"{pattern: "a, b.+"}"#), ("['a|b']", "looks like"),
+        ("['a |b']", "looks like"), ("['a| b']", "looks like"),
+        ("[{pattern: 'a('}]", #""a(" is not a valid regular expression"#),
+        ("[{pattern: a, literal: b}]", "needs either"), ("[{}]", "needs either"),
+        ("installed snapshot", #"write it as ["installed snapshot"]"#),
+    ])
+    func `a doubtful log text is refused with its remedy`(_ texts: String, _ remedy: String) throws
+    {
+        let problems = try Self.problems(Self.head + "expectations:\n  requiredLogs: \(texts)")
+        #expect(problems.count == 1 && problems[0].contains(remedy), "\(problems)")
+    }
+
+    @Test func `texts and patterns for logs are written as they were read`() throws {
+        let texts = #"['a | b', {literal: 'a|b.*'}, {pattern: 'a\d'}, {pattern: b}, {literal: b}]"#
+        let file = Self.head + "expectations: {forbiddenLogs: \(texts), requiredLogs: \(texts)}"
+        let experiment = try Self.withExperiment(file) { try Experiment.load($0) }
+        let written = experiment.resolvedText(schedule: FaultSchedule([]), seed: 1)
+        let again = try Self.withExperiment(written) { try Experiment.load($0) }
+        #expect(again.expectations == experiment.expectations)
+        #expect(written.contains("literal: \"a|b.*\"") && written.contains("pattern: b"))
+    }
+
     @Test func `a file that says nothing gets the documented defaults`() throws {
         let experiment = try Self.withExperiment(Self.head) { try Experiment.load($0) }
         #expect(experiment.name == "try")

@@ -33,16 +33,20 @@ import Testing
     }
 
     @Test(arguments: [
-        ("forbiddenLogs: [assertion], requiredLogs: ['100% sound']", 0, "Holds"),
+        ("forbiddenLogs: [assertion], requiredLogs: [{pattern: '^tick \\d+$'}]", 0, "Holds"),
         ("forbiddenLogs: ['100% sound']", 1, "side1 logged \"100% sound\""),
-        ("requiredLogs: [sound, snapshot]", 2, "No member was seen to log \"snapshot\""),
+        ("forbiddenLogs: [{pattern: 'x|a .* start'}]", 1, "logged a match of \"x|a .* start\""),
+        ("requiredLogs: [tick, snapshot]", 2, "No member was seen to log \"snapshot\","),
+        ("requiredLogs: [sound]", 2, "to log \"sound\" after the load began"),
     ])
     func `a run and its history are judged by the lines`(
         _ keys: String,
         _ status: Int,
         _ text: String
     ) async throws {
-        let shell = try await self.shell(expecting: keys)
+        let ticks = "(for i in $(seq 300); do echo tick $i; sleep 0.2; done) & true"
+        let start = #"printf 'a 100%% \033[1msound\033[0m start\n'"#
+        let shell = try await self.shell(expecting: keys, after: "\(start); \(ticks)")
         for command in ["run try.yaml --out run", "check run/history.jsonl"] {
             let result = try await shell.ternWithoutRoot(command)
             #expect(
@@ -50,6 +54,36 @@ import Testing
                 "\(self.words(of: result))"
             )
         }
+    }
+
+    @Test(arguments: [
+        ("(0+)+$", "printf '%060d!\\n' 0", "too much time or memory"),
+        ("^0.*1$", "printf %01200000d 0; sleep 1; echo 1", "longer than 1 MiB"),
+    ])
+    func `a pattern that cannot be matched with a line is undecided`(
+        _ pattern: String,
+        _ command: String,
+        _ cause: String
+    ) async throws {
+        let keys = "forbiddenLogs: [{pattern: '\(pattern)'}]"
+        let shell = try await self.shell(expecting: keys, after: command)
+        let result = try await shell.ternWithoutRoot("run try.yaml --out run")
+        #expect(result.status == 2 && self.words(of: result).contains(cause), "\(result.output)")
+    }
+
+    @Test(arguments: [
+        "\u{1B}[1;31mERROR\u{1B}[0m raft: x", "\u{1B}[38:5:1mERROR\u{1B}(B\u{1B}[m raft: x",
+        "ERROR \u{1B}]8;;file:///a\u{1B}\\raft\u{1B}]8;;\u{07}: x", "\u{1B}[\nERROR raft: x",
+        "\u{1B}]0;\nERROR raft: x",
+    ])
+    func `escape sequences hide nothing`(_ text: String) {
+        var lines = LogLines(Data("\(text)\n".utf8))
+        #expect(lines.excerpt(around: "ERROR raft:") == "ERROR raft: x")
+        #expect(lines.strings.last == "ERROR raft: x")
+    }
+
+    @Test func `a text may ask for a colour`() {
+        #expect(LogLines(Data("a \u{1B}[31mb\n".utf8)).excerpt(around: "\u{1B}[31m") != nil)
     }
 
     @Test func `each forbidden text is a symptom of its own`() async throws {

@@ -1,24 +1,27 @@
 package import Histories
-import LabEvents
+package import LabEvents
 import Timelines
 
 /// Whether no member logged one of some texts.
 struct ForbiddenLogChecker: Checker {
     let name = CheckName.forbiddenLogs
-    let texts: [String]
+    let texts: [LogText]
 
     func check(_ course: RunCourse) -> ExpectationResult {
         let matches = course.history.events(of: LogMatchEvent.self)
         if let (time, match) = matches.first(where: { self.texts.contains($0.event.text) }) {
             let log = "logs/\(match.member).log"
             return .violated(
-                "\(match.member) logged \"\(match.text.escapingControls)\" at \(course.clock.moment(time)).",
+                "\(match.member) logged \(match.text.phrase) at \(course.clock.moment(time)).",
                 witness: match.line.map { "In \(log): \($0.escapingControls)" }
                     ?? "The line is in \(log)."
             )
         }
         guard let search = course.history.events(of: LogSearchEvent.self).first?.event else {
             return .undecided("The history has no search of the members' logs.")
+        }
+        if let skip = course.history.firstSkip(among: self.texts) {
+            return .undecided(skip.sentence)
         }
         guard search.incomplete.isEmpty else {
             let names = search.incomplete.joined(separator: ", ")
@@ -30,25 +33,52 @@ struct ForbiddenLogChecker: Checker {
     }
 }
 
-/// Whether each of some texts was logged; a missing one shows only that the run did not reach its subject.
+/// Whether each of some texts was logged after the load began.
+///
+/// A missing one shows only that the run did not reach its subject.
 struct RequiredLogChecker: Checker {
     let name = CheckName.requiredLogs
-    let texts: [String]
+    let texts: [LogText]
 
     func check(_ course: RunCourse) -> ExpectationResult {
         let missing = course.history.unlogged(among: self.texts)
         guard !missing.isEmpty else { return .met([Evidence(self.texts.count, "text")]) }
-        let list = missing.map { "\"\($0.escapingControls)\"" }.joined(separator: " or ")
+        if let skip = course.history.firstSkip(among: missing) { return .undecided(skip.sentence) }
+        let list = missing.map(\.phrase).joined(separator: " or ")
+        let matches = course.history.events(of: LogMatchEvent.self)
+        let time =
+            matches.contains { missing.contains($0.event.text) } ? " after the load began" : ""
         return .undecided(
-            "No member was seen to log \(list), so the run may not have tested what it should."
+            "No member was seen to log \(list)\(time), so the run may not have tested what it should."
         )
     }
 }
 
 extension History {
-    /// The texts that no member was seen to log.
-    package func unlogged(among texts: [String]) -> [String] {
-        let seen = Set(self.events(of: LogMatchEvent.self).map(\.event.text))
+    /// The texts that no member was seen to log after the load began.
+    package func unlogged(among texts: [LogText]) -> [LogText] {
+        guard let load = self.events(of: RunPhase.self).first(where: { $0.event == .load }) else {
+            return texts
+        }
+        let matches = self.events(of: LogMatchEvent.self).filter { $0.time >= load.time }
+        let seen = Set(matches.map(\.event.text))
         return texts.filter { !seen.contains($0) }
+    }
+
+    fileprivate func firstSkip(among texts: [LogText]) -> LogSkipEvent? {
+        self.events(of: LogSkipEvent.self).first { texts.contains($0.event.pattern) }?.event
+    }
+}
+
+extension LogSkipEvent {
+    fileprivate var sentence: String {
+        let problem =
+            "The lab could not match \(self.pattern.quoted) with all lines of \(self.member)"
+        return switch self.cause {
+        case .cost:
+            "\(problem), because that took too much time or memory. Simplify the pattern: avoid a leading .* and nested repetitions."
+        case .longLine:
+            "\(problem), because one is longer than 1 MiB. Use a plain text in place of the pattern."
+        }
     }
 }

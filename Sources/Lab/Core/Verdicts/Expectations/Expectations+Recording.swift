@@ -1,5 +1,6 @@
 import Faults
 package import Histories
+import LabEvents
 
 /// How a history's header says what its run is held to: one field, a word for each promise.
 ///
@@ -31,8 +32,8 @@ extension Expectations {
         if let limit = self.convergesWithin {
             words.append("convergesWithin=\(SpanText.print(limit))")
         }
-        words += self.forbiddenLogs.map { "forbiddenLogs=\(Self.word(for: $0))" }
-        words += self.requiredLogs.map { "requiredLogs=\(Self.word(for: $0))" }
+        words += self.forbiddenLogs.map { Self.word(for: $0, as: "forbidden") }
+        words += self.requiredLogs.map { Self.word(for: $0, as: "required") }
         if self.serializableReadsMayBeStale { words.append("staleReads") }
         if self.apiReads { words.append("apiReads") }
         if self.clockDriftMax > 0 { words.append("clockDrift=\(self.clockDriftMax)") }
@@ -42,8 +43,9 @@ extension Expectations {
         return LabEvent.Field(HeaderKey.expected.rawValue, words.joined(separator: " "))
     }
 
-    private static func word(for text: String) -> String {
-        text.replacing("%", with: "%25").replacing(" ", with: "%20")
+    private static func word(for log: LogText, as role: String) -> String {
+        let text = log.text.replacing("%", with: "%25").replacing(" ", with: "%20")
+        return "\(role)\(log.isPattern ? "Patterns" : "Logs")=\(text)"
     }
 
     private static func text(of word: String) -> String {
@@ -123,8 +125,12 @@ extension Expectations {
         case "failedRequests":
             guard let limit = FailureLimit(value) else { return false }
             self.failedRequests = limit
-        case "forbiddenLogs": self.forbiddenLogs.append(Self.text(of: value))
-        case "requiredLogs": self.requiredLogs.append(Self.text(of: value))
+        case "forbiddenLogs": self.forbiddenLogs.append(LogText(Self.text(of: value)))
+        case "forbiddenPatterns":
+            self.forbiddenLogs.append(LogText(Self.text(of: value), isPattern: true))
+        case "requiredLogs": self.requiredLogs.append(LogText(Self.text(of: value)))
+        case "requiredPatterns":
+            self.requiredLogs.append(LogText(Self.text(of: value), isPattern: true))
         case "clockDrift":
             guard let share = Double(value), (0..<1).contains(share) else { return false }
             self.clockDriftMax = share

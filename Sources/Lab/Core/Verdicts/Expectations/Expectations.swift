@@ -1,4 +1,5 @@
 package import Histories
+package import LabEvents
 
 /// What a run promised, and what a verdict on it has to rest on.
 package struct Expectations: Sendable, Hashable {
@@ -39,9 +40,10 @@ package struct Expectations: Sendable, Hashable {
     /// The time without a fault in which the user's program must agree with its keys, in nanoseconds; nil for the default.
     package var convergesWithin: Int64?
 
-    /// The texts that no line of a member's log may have, and those that some line must have.
-    package var forbiddenLogs: [String] = []
-    package var requiredLogs: [String] = []
+    /// The texts that no line of a member's log may have, and those that some line must have
+    /// after the load began.
+    package var forbiddenLogs: [LogText] = []
+    package var requiredLogs: [LogText] = []
 
     /// Whether serializable reads only have to agree with the store as it was at their revision.
     package var serializableReadsMayBeStale = false

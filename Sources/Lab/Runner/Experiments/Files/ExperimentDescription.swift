@@ -594,29 +594,19 @@ package enum ExperimentDescription {
             check: { $0.convergesWithin = $1.length(of: "limit", &$2) },
             write: { $0.convergesWithin.map(JSONText.span) }
         )
-        let logTexts = YAMLShape.list(
-            .text(
-                YAMLText(
-                    "a text",
-                    pattern: "[^\\n\\r]{1,500}",
-                    rule: "one line of up to 500 characters"
-                )
-            ),
-            count: 0...100
-        )
         keys.add(
             "forbiddenLogs",
-            logTexts,
-            "Texts that no line of a member's log may contain.",
-            read: { $0.forbiddenLogs = $1.words },
-            write: { $0.forbiddenLogs.isEmpty ? nil : .strings($0.forbiddenLogs) }
+            LogTextDescription.list,
+            "Texts or patterns that no line of a member's log may contain.",
+            check: { $0.forbiddenLogs = LogTextDescription.read($1, &$2) },
+            write: { LogTextDescription.document($0.forbiddenLogs) }
         )
         keys.add(
             "requiredLogs",
-            logTexts,
-            "Texts that some member must log, or the run is Inconclusive. A search needs each in only one run.",
-            read: { $0.requiredLogs = $1.words },
-            write: { $0.requiredLogs.isEmpty ? nil : .strings($0.requiredLogs) }
+            LogTextDescription.list,
+            "Texts or patterns that some member must log after the load began, or the run is Inconclusive. A search needs each in only one run.",
+            check: { $0.requiredLogs = LogTextDescription.read($1, &$2) },
+            write: { LogTextDescription.document($0.requiredLogs) }
         )
         keys.add(
             "newLeaderWithin",

@@ -1,5 +1,6 @@
 import Timelines
 import Histories
+import LabEvents
 import Runs
 package import Experiments
 import Basics
@@ -278,7 +279,7 @@ package struct Explorer: Sendable {
             !expectations.requiredLogs.isEmpty
         else { return }
         let unlogged = history.unlogged(among: expectations.requiredLogs)
-        sample.unloggedTexts = unlogged
+        sample.unloggedTexts = unlogged.map(\.text)
         guard sample.verdict == .inconclusive, sample.isOverdue != true, !unlogged.isEmpty else {
             return
         }

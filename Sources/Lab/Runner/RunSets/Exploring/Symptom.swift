@@ -85,7 +85,7 @@ package struct Symptom: Sendable {
         let forbidden = Expectations.recorded(in: course.history)?.expectations.forbiddenLogs ?? []
         for (time, match) in course.history.events(of: LogMatchEvent.self)
         where forbidden.contains(match.text) && isBeforeDamage(time) {
-            let text = "\"\(match.text.escapingControls)\""
+            let text = match.text.phrase
             symptoms.append(
                 Symptom(
                     kind: CheckName.forbiddenLogs.description,

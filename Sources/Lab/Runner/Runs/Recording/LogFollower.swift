@@ -12,6 +12,8 @@ package struct LogFollower {
     private var rest = Data()
     /// Whether a part may have been missed, because the log rotated twice between two reads or was unreadable.
     package private(set) var isIncomplete = false
+    /// Whether a line has been passed on in parts.
+    package private(set) var hasSplitLine = false
 
     package init(path: String) { self.path = path }
 
@@ -36,6 +38,7 @@ package struct LogFollower {
         text += self.readToEnd(of: self.file)
         let end = text.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? text.startIndex
         if isFinal || text[end...].count > Self.lineBytesMax {
+            if !isFinal { self.hasSplitLine = true }
             self.rest = isFinal ? Data() : Data(text.suffix(Self.overlapBytes))
             return text
         }

@@ -2,20 +2,20 @@ import ClusterCommands
 import Experiments
 import Faults
 import Foundation
-import LabEvents
+import Platform
 import Supervision
+import Synchronization
 import Verdicts
 
-/// Searches the members' logs for the texts that a run forbids or requires, while they are written.
-struct LogMatcher {
-    private static let interval = Duration.milliseconds(50)
-    /// The history quotes this much on either side of a text.
-    private static let contextBytes = 200
-    private static let lineEnd = UInt8(ascii: "\n")
+/// Runs a `LogSearch` while the logs are written.
+///
+/// It has its own thread, because a slow pattern must not hold up the clients.
+final class LogMatcher: Sendable {
+    private static let intervalSeconds = 0.05
 
-    private let recorder: RunRecorder
-    private var logs: [(member: String, follower: LogFollower, texts: Set<String>)]
-    private var lineCount = 0
+    private let search: Mutex<LogSearch>
+    /// Whoever waits for the end of the search.
+    private let waiter = Mutex<CheckedContinuation<Void, Never>?>(nil)
 
     /// Searches during `body`, which starts and stops the members.
     static func searching(
@@ -23,54 +23,33 @@ struct LogMatcher {
         for session: RunSession,
         during body: () async throws -> Void
     ) async throws {
-        let search = Task { await LogMatcher(session, in: directory)?.run() }
-        try await RunSession.doing(body) { _ in
-            search.cancel()
-            await search.value
+        let matcher = LogMatcher(session, in: directory)
+        if let matcher {
+            // Lines that are still unread when the load begins would count as the load's.
+            session.board.beforeLoad { matcher.search.withLock { $0.read() } }
+            DetachedThread.start { matcher.run() }
         }
+        try await RunSession.doing(body) { _ in await matcher?.finish() }
     }
 
     /// Nil if the run expects nothing of the logs.
     private init?(_ session: RunSession, in directory: ClusterDirectory) {
         let expectations = session.experiment.expectations
-        let texts = Set(expectations.forbiddenLogs + expectations.requiredLogs)
-        guard !texts.isEmpty else { return nil }
-        self.recorder = session.recorder
-        self.logs = session.script.members.map {
-            ($0, LogFollower(path: directory.logPath(of: $0)), texts)
+        guard !(expectations.forbiddenLogs + expectations.requiredLogs).isEmpty else { return nil }
+        let logs = session.script.members.map { (member: $0, path: directory.logPath(of: $0)) }
+        self.search = Mutex(LogSearch(for: expectations, in: logs, recorder: session.recorder))
+    }
+
+    private func run() {
+        while self.waiter.withLock({ $0 == nil }) {
+            self.search.withLock { $0.read() }
+            Thread.sleep(forTimeInterval: Self.intervalSeconds)
         }
+        self.search.withLock { $0.finish() }
+        self.waiter.withLock { $0 }?.resume()
     }
 
-    /// When its task is cancelled, it reads the rest and records the end of the search.
-    private consuming func run() async {
-        repeat {
-            self.read(isFinal: false)
-        } while (try? await Task.sleep(for: Self.interval)) != nil
-        self.read(isFinal: true)
-        let incomplete = self.logs.filter(\.follower.isIncomplete).map(\.member)
-        self.recorder.record(LogSearchEvent(lines: self.lineCount, incomplete: incomplete))
-    }
-
-    private mutating func read(isFinal: Bool) {
-        for index in self.logs.indices {
-            let lines = self.logs[index].follower.lines(isFinal: isFinal)
-            self.lineCount += lines.count { $0 == Self.lineEnd }
-            for text in self.logs[index].texts.sorted() {
-                guard let match = lines.range(of: Data(text.utf8)) else { continue }
-                self.logs[index].texts.remove(text)
-                let line = Self.line(around: match, in: lines)
-                self.recorder.record(
-                    LogMatchEvent(of: text, in: line, member: self.logs[index].member)
-                )
-            }
-        }
-    }
-
-    private static func line(around match: Range<Int>, in lines: Data) -> String {
-        let before = lines[..<match.lowerBound].suffix(Self.contextBytes)
-        let after = lines[match.upperBound...].prefix(Self.contextBytes)
-        let start = before.lastIndex(of: Self.lineEnd).map { $0 + 1 } ?? before.startIndex
-        let end = after.firstIndex(of: Self.lineEnd) ?? after.endIndex
-        return String(decoding: lines[start..<end], as: UTF8.self)
+    private func finish() async {
+        await withCheckedContinuation { waiter in self.waiter.withLock { $0 = waiter } }
     }
 }

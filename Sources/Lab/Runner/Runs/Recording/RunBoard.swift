@@ -66,12 +66,19 @@ package final class RunBoard: Sendable {
     }
 
     private let state = Mutex(Snapshot())
+    private let loadPreparation = Mutex<(@Sendable () -> Void)?>(nil)
 
     package init() {}
 
     package var snapshot: Snapshot { self.state.withLock { $0 } }
 
+    /// Sets what is done at the last moment before the load begins.
+    func beforeLoad(_ action: @escaping @Sendable () -> Void) {
+        self.loadPreparation.withLock { $0 = action }
+    }
+
     package func enter(_ phase: RunPhase) {
+        if phase == .load { self.loadPreparation.withLock { $0 }?() }
         self.state.withLock {
             $0.phase = phase
             if phase == .load { $0.loadStart = MonotonicClock.now() }
