@@ -90,7 +90,8 @@ extension HistoryFileTests {
             let read = try HistoryReader.read(Array(written.prefix(length)))
             let lines = written.prefix(length).count { $0 == UInt8(ascii: "\n") }
             let records = 2 * read.operations.count - read.operations.count(where: \.isOpen)
-            let all = records + read.events.count + (read.header.isEmpty ? 0 : 1)
+            let headerAndEnd = read.header.isEmpty ? 0 : read.lacksEnd ? 1 : 2
+            let all = records + read.events.count + headerAndEnd
             // A last line that lacks only its newline is whole.
             #expect(all == lines || (all == lines + 1 && !read.isTruncated))
             #expect(!read.isTruncated || written[length - 1] != UInt8(ascii: "\n"))

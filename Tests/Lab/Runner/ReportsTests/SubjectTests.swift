@@ -28,7 +28,7 @@ import Verdicts
         writer.write(try self.history())
         let written = String(decoding: writer.buffer, as: UTF8.self).split(separator: "\n")
         let expected = self.text.replacing(#""version":10"#, with: #""version":12"#)
-        #expect(written.dropLast() == expected.split(separator: "\n")[...])
+        #expect(written.dropLast().joined(separator: "\n") + "\n" == expected)
     }
 
     @Test func `its verbs choose the model without a workload`() throws {

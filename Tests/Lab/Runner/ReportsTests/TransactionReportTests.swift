@@ -28,7 +28,7 @@ import Verdicts
         writer.write(try HistoryReader.read(Array(self.text.utf8)))
         let written = String(decoding: writer.buffer, as: UTF8.self).split(separator: "\n")
         let expected = self.text.replacing(#""version":8"#, with: #""version":12"#)
-        #expect(written.dropLast() == expected.split(separator: "\n")[...])
+        #expect(written.dropLast().joined(separator: "\n") + "\n" == expected)
     }
 
     @Test(arguments: [("[[],[]]", "[[]]"), ("readList", "cas"), (#","value":"a""#, "")])
