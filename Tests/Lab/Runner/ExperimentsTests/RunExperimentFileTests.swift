@@ -56,7 +56,11 @@ import Workloads
         let texts = #"['a | b', {literal: 'a|b.*'}, {pattern: 'a\d'}, {pattern: b}, {literal: b}]"#
         let file = Self.head + "expectations: {forbiddenLogs: \(texts), requiredLogs: \(texts)}"
         let experiment = try Self.withExperiment(file) { try Experiment.load($0) }
-        let written = experiment.resolvedText(schedule: FaultSchedule([]), seed: 1)
+        let written = experiment.resolvedText(
+            schedule: FaultSchedule([]),
+            seed: 1,
+            clusterPath: "three"
+        )
         let again = try Self.withExperiment(written) { try Experiment.load($0) }
         #expect(again.expectations == experiment.expectations)
         #expect(written.contains("literal: \"a|b.*\"") && written.contains("pattern: b"))

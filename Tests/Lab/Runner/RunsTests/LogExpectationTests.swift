@@ -79,7 +79,8 @@ import Testing
     func `escape sequences hide nothing`(_ text: String) {
         var lines = LogLines(Data("\(text)\n".utf8))
         #expect(lines.excerpt(around: "ERROR raft:") == "ERROR raft: x")
-        #expect(lines.strings.last == "ERROR raft: x")
+        let strings = lines.strings
+        #expect(strings.last == "ERROR raft: x")
     }
 
     @Test func `a text may ask for a colour`() {

@@ -34,12 +34,13 @@ package struct LogPattern: Sendable {
     /// Finds the first line that has a match.
     package mutating func search(_ lines: [String]) -> Outcome {
         guard self.allowance >= 0 else { return .tooCostly }
+        var allowance = self.allowance
         var charged = Self.threadTime()
         var reports = 0
         var outcome = Outcome.absent
         for line in lines where outcome == .absent {
             let earned = Int64(line.utf8.count + 1) * Self.nanosecondsPerByte
-            self.allowance = min(self.allowance + earned, Self.allowanceMax)
+            allowance = min(allowance + earned, Self.allowanceMax)
             self.expression.enumerateMatches(
                 in: line,
                 options: [.reportProgress, .reportCompletion],
@@ -48,17 +49,18 @@ package struct LogPattern: Sendable {
                 reports += 1
                 if reports.isMultiple(of: Self.reportsPerClockReading) {
                     let now = Self.threadTime()
-                    self.allowance -= now - charged
+                    allowance -= now - charged
                     charged = now
                 }
                 if let range = match?.range {
                     outcome = .found(line: line, range: range.lowerBound..<range.upperBound)
-                } else if outcome == .absent, self.allowance < 0 || flags.contains(.internalError) {
+                } else if outcome == .absent, allowance < 0 || flags.contains(.internalError) {
                     outcome = .tooCostly
                 }
                 if outcome != .absent { stop.pointee = true }
             }
         }
+        self.allowance = allowance
         return outcome
     }
 
