@@ -1,6 +1,5 @@
 import Checkers
 import Histories
-import Testing
 import Verdicts
 
 extension History {
@@ -14,6 +13,6 @@ extension History {
         var expectations = Expectations(forImported: history)
         if let level { expectations.isolation = level }
         if isLinearizable { expectations.linearizable = true }
-        return try #require(Judgement(of: history, held: expectations).imported)
+        return ImportedJudgement(of: history, held: expectations).verdict
     }
 }

@@ -10,6 +10,8 @@ package struct ImportedSummary: Sendable {
     /// Nil for other models than registers.
     private(set) var registerWords: ImportedRegisterWords?
 
+    init(claim: String) { self.claim = claim }
+
     /// Without real time, a serializable history may or may not be strictly serializable.
     package init(_ check: IsolationCheck, at level: IsolationLevel, of history: History) {
         let hasRealTime = history.imported?.hasRealTime ?? true

@@ -4,6 +4,8 @@ package import Histories
 /// The verdict on another tool's history, as text and as JSON.
 package struct ImportedVerdict {
     private static let warningsMax = 10
+    /// Jepsen's threads overtake each other between reading the clock and recording, but not this often.
+    private static let operationsPerContradictionMin = 10
 
     package let outcome: CheckOutcome
 
@@ -14,6 +16,15 @@ package struct ImportedVerdict {
         self.outcome = outcome
         self.summary = summary
         self.history = history
+    }
+
+    /// The same history without a verdict, and without the figures that came with it.
+    package func undecided(because doubt: Undecided) -> ImportedVerdict {
+        ImportedVerdict(
+            CheckOutcome(undecided: [doubt]),
+            ImportedSummary(claim: ""),
+            of: self.history
+        )
     }
 
     /// The operations on registers count only if they can have influenced a result.
@@ -30,6 +41,14 @@ package struct ImportedVerdict {
         }
         if fields.count > lines.count {
             lines.append("warning: The JSON output names \(fields.count - lines.count) more.")
+        }
+        if let count = self.history.imported?.contradictingTimes?.contradictions,
+            count * Self.operationsPerContradictionMin > self.history.operations.count,
+            self.outcome.undecided.isEmpty
+        {
+            lines.append(
+                "warning: The times of the records contradict their order. Sorted by time, they give the same verdict."
+            )
         }
         return lines
     }

@@ -16,6 +16,8 @@ package struct ImportedSource: Sendable {
     package var ignoredFields: [String] = []
     /// The version of its register that each successful operation read or created; nil without versions.
     package var versions: [OperationID: Int64]?
+    /// The times of its records, if they contradict their order.
+    package var contradictingTimes: RecordTimes?
 
     package init() {}
 }

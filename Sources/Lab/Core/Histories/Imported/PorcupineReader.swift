@@ -3,7 +3,7 @@
 ///     {:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
 ///
 /// Functions are `get`, `put` and `append`; keys start as the empty string. The order of the lines
-/// is the only clock.
+/// is the clock.
 package struct PorcupineReader {
     private static let verbs: [(name: EDNName, verb: Verb)] = [
         (EDNName("get"), .read), (EDNName("put"), .write), (EDNName("append"), .appendText),
@@ -12,6 +12,7 @@ package struct PorcupineReader {
     private var history = History(importing: "register")
     private var symbols = JepsenSymbols()
     private var unknownFields = UnknownFields()
+    private var times = RecordTimes()
     /// The latest call of each process; one that the process abandoned has an unknown outcome.
     private var open: [Int64: OperationID] = [:]
     /// The first line with a result of nil, which stands for a key that was never written.
@@ -48,6 +49,7 @@ package struct PorcupineReader {
         self.unknownFields.take(record, usesKey: true)
         if record.tree.name(record.type) == .invoke {
             let step = try self.step(of: record)
+            self.times.invoke(record)
             self.open[process] = self.history.invoke(step, process: process, at: Int64(record.line))
             return
         }
@@ -57,6 +59,7 @@ package struct PorcupineReader {
         guard let id = self.open.removeValue(forKey: process) else {
             throw Self.error("process \(process) has no open call", in: record)
         }
+        self.times.complete(id, record)
         try self.complete(id, record, outcome: outcome)
     }
 
@@ -106,6 +109,7 @@ package struct PorcupineReader {
         self.history.imported?.positionNoun = "line"
         self.history.imported?.warning = self.symbols.warning
         self.history.imported?.ignoredFields = self.unknownFields.dividing
+        if self.times.contradictions > 0 { self.history.imported?.contradictingTimes = self.times }
         return self.history
     }
 

@@ -82,7 +82,7 @@ struct DisguisedHistory {
         ]
         fields +=
             hasKeyField ? [("key", key), ("value", value)] : [("value", "[\(key), \(value)]")]
-        for extra in ["time", "node", "values", "k"] {
+        for extra in ["wall-time", "node", "values", "k"] {
             guard self.random.chance(0.5) else { continue }
             fields.append((extra, Self.extraValues[self.random.below(Self.extraValues.count)]))
         }

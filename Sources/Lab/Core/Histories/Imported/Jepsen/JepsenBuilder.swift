@@ -3,6 +3,7 @@ struct JepsenBuilder {
     private let limits: ImportLimits
     private var models: JepsenModelChoice
     private var unknownFields = UnknownFields()
+    private var times = RecordTimes()
     private var hasTransactions = false
     private let positionNoun: String
     private var open: [Int32: JepsenCall] = [:]
@@ -49,6 +50,8 @@ struct JepsenBuilder {
                 history.operations[id].ret = self.lastIndex + 1
             }
             history.imported?.hasRealTime = false
+        } else if self.times.contradictions > 0 {
+            history.imported?.contradictingTimes = self.times
         }
         return history
     }
@@ -71,6 +74,7 @@ struct JepsenBuilder {
             index: self.lastIndex
         )
         self.operations += 1
+        self.times.invoke(record)
         self.hasTransactions = function == .txn
         try self.models.choose(by: function)
         try self.models.apply { model throws(ImportError) in try model.invoke(call, record) }
@@ -88,6 +92,7 @@ struct JepsenBuilder {
                 "process \(process) completes \(record.tree.quoted(record.function)), but has invoked \"\(call.function.rawValue)\""
             )
         }
+        self.times.complete(call.id, record)
         let index = self.lastIndex
         try self.models.apply { model throws(ImportError) in
             try model.complete(call, record, outcome: outcome, at: index)

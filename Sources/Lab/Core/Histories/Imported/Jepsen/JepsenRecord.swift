@@ -8,6 +8,7 @@ struct JepsenRecord {
     var function = EDNTree.missing
     var value = EDNTree.missing
     var key = EDNTree.missing
+    var time = EDNTree.missing
     /// The names and values of the map, from the first that may be unknown to the models.
     var otherFields: Range<EDNTree.Value> = 0..<0
 
@@ -43,8 +44,9 @@ extension JepsenRecord {
             case .process: swap(&self.process, &item)
             case .function: swap(&self.function, &item)
             case .value: swap(&self.value, &item)
-            // Nearly every record has one, and should not cost a second pass for it.
-            case .time: continue
+            case .time:
+                self.time = item
+                continue
             default:
                 if self.otherFields.isEmpty { self.otherFields = name..<rest.upperBound }
                 guard field == .key else { continue }
