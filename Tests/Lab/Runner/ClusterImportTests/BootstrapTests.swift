@@ -8,6 +8,8 @@ import Testing
     private static let one = "--initial-cluster a=http://a:1"
     private static let two = "\(one),b=http://b:1"
     private static let three = "\(two),c=http://c:1"
+    /// Every command first has a listener on 0.0.0.0, with which it needs to advertise no URL.
+    private static let listener = "--listen-peer-urls http://10.0.0.1:1"
     private static let existing = "--initial-cluster-state existing"
 
     private static let clusters: [(commands: [String], problems: [BootstrapProblem])] = [
@@ -32,6 +34,19 @@ import Testing
             [.foundsOwnCluster]
         ),
         (["--name a \(one)"], []),
+        (["--name a --initial-cluster http://a:1,http://b:1"], [.malformedList]),
+        (["--name a --initial-cluster a,b,c"], [.malformedList]),
+        (["--name a \(one),b=b:1"], [.malformedList]),
+        (["--name a \(one),b=http://b"], [.malformedList]),
+        (["--name a \(one),b=http://b:1/"], [.malformedList]),
+        (["--name a \(one),b=http://[::2]:1,c=unix://c:1,"], []),
+        (["--name a \(one),b=http://%H:1,c=http://%H:1"], []),
+        (["--name a \(two),c=http://b:1"], [.duplicateURL]),
+        (["--name a \(two) \(listener)"], [.defaultPeerURL]),
+        (["--name a \(two) \(listener) \(existing)"], []),
+        (["--name a --initial-cluster a=http://localhost:2380 \(listener)"], []),
+        (["--name a \(two) --initial-cluster-state old"], [.unknownState]),
+        (["--name a \(two) --discovery-srv example.org"], [.listAndDiscovery]),
     ]
 
     @Test(arguments: Self.clusters)
@@ -40,13 +55,18 @@ import Testing
         _ problems: [BootstrapProblem]
     ) throws {
         let units = commands.enumerated().map {
-            "# /etc/systemd/system/etcd\($0).service\n[Service]\nExecStart=/usr/bin/etcd \($1)\n"
+            "# /etc/systemd/system/etcd\($0).service\n[Service]\nExecStart=/usr/bin/etcd --listen-peer-urls http://0.0.0.0:1 \($1)\n"
         }
         let copy = try Copy(["units": units.joined()])
         #expect(copy.spec.realCluster?.bootstrap ?? [] == problems)
         for problem in BootstrapProblem.allCases {
             #expect(copy.remarks.contains(problem.consequence) == problems.contains(problem))
         }
+    }
+
+    @Test func `a command line with the other peer settings must advertise its URL`() throws {
+        let copy = try Copy(["start.sh": "etcd --name a \(Self.two) \(Self.listener)"])
+        #expect(copy.spec.realCluster?.bootstrap == [.defaultPeerURL])
     }
 
     @Test func `one member of several that has no list founds its own cluster`() throws {

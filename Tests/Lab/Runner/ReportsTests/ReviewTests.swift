@@ -88,13 +88,16 @@ import Testing
     }
 
     @Test(arguments: BootstrapProblem.allCases)
-    func `only force-new-cluster hurts while the members have their data`(
+    func `only force-new-cluster and volatile storage hurt members that have started`(
         _ problem: BootstrapProblem
     ) throws {
         let report = try self.run(["bootstrap": problem.rawValue]).report()
         for question in [Answer.Question.data, .failures] {
             let isRefused = try self.answer(question, report).status == .no
-            #expect(isRefused == (problem == .forceNewCluster))
+            #expect(
+                isRefused
+                    == [.forceNewCluster, .dataInMemory, .dataOutsideVolume].contains(problem)
+            )
         }
         #expect(report.assessment.review?.edits == [.correctBootstrap(problem)])
     }

@@ -3,13 +3,23 @@ import Timelines
 
 /// The copy is bootstrapped by the lab, so these conclusions come from the real cluster's settings.
 extension ReviewEvidence {
-    /// The objection to every answer that involves a restart; a single member has no others to remove.
+    /// The objection to every answer that involves a restart.
     var objectionToRestarts: String? {
-        guard self.cluster.bootstrapProblems.contains(.forceNewCluster),
-            self.course.initialVoters.count > 1
-        else { return nil }
-        return
-            "A member has force-new-cluster, so its next start splits the cluster, and can lose acknowledged writes."
+        let problems = self.cluster.bootstrapProblems
+        var sentences = problems.filter { $0 == .dataInMemory || $0 == .dataOutsideVolume }.map(
+            \.evidence
+        )
+        // A single member has no others to remove.
+        if problems.contains(.forceNewCluster), self.course.initialVoters.count > 1 {
+            sentences.append(
+                "A member has force-new-cluster, so its next start splits the cluster, and can lose acknowledged writes."
+            )
+        }
+        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+    }
+
+    var doubtOfStorage: String? {
+        self.cluster.bootstrapProblems.first { $0 == .dataPlaceUnknown }?.evidence
     }
 
     var bootstrapAdvice: [Advice] {
@@ -17,11 +27,23 @@ extension ReviewEvidence {
             Advice(
                 kind: .bootstrap,
                 change: problem.remedy,
-                evidence: "A member \(problem.setting). \(problem.consequence)",
-                source: problem == .forceNewCluster
-                    ? "etcd's guide \"Disaster recovery\"" : "etcd's clustering guide, \"Static\"",
+                evidence: problem.evidence,
+                source: problem.source,
                 edits: [.correctBootstrap(problem)]
             )
+        }
+    }
+}
+
+extension BootstrapProblem {
+    fileprivate var evidence: String { "A member \(self.setting). \(self.consequence)" }
+
+    fileprivate var source: String {
+        switch self {
+        case .forceNewCluster: "etcd's guide \"Disaster recovery\""
+        case .dataInMemory, .dataOutsideVolume, .dataPlaceUnknown:
+            "etcd's guide \"Runtime reconfiguration\""
+        default: "etcd's clustering guide, \"Static\""
         }
     }
 }

@@ -13,6 +13,8 @@ struct ComposeProject {
     private var definitions: [(name: String, layers: [YAMLValue])] = []
     /// The variables that the files can refer to: those of `.env`, and unknown ones of the user's shell.
     private var variables: Variables
+    /// The named volumes that are a tmpfs.
+    private var volumesInMemory: Set<String> = []
 
     static func members(
         of documents: [YAMLValue],
@@ -31,6 +33,13 @@ struct ComposeProject {
             } else {
                 self.definitions.append((service.key, [service.value]))
             }
+        }
+        for volume in documents.flatMap({ $0["volumes"]?.entries ?? [] }) {
+            let options = volume.value["driver_opts"]
+            let isInMemory =
+                ["tmpfs", "ramfs"].contains(options?["type"]?.text)
+                || options?["device"].map { Storage.host.medium(of: $0.text) } == .memory
+            if isInMemory { self.volumesInMemory.insert(volume.key) }
         }
         let hasEnvironmentFiles = self.definitions.contains {
             $0.layers.contains { $0["env_file"] != nil }
@@ -106,6 +115,31 @@ struct ComposeProject {
         try ShellLexer.interpolate(value.text, self.variables, at: value.position, &input)
     }
 
+    private func mountVolumes(of service: YAMLValue, in storage: inout Storage, _ input: Input) {
+        // The copy does not depend on these values, so one that is missing is no reason to refuse.
+        func resolved(_ value: YAMLValue) -> String {
+            var scratch = input
+            return (try? self.text(of: value, &scratch)) ?? Placeholder.unknown("volume")
+        }
+        for volume in service["volumes"]?.items ?? [] {
+            guard volume.isMapping else {
+                storage.mount(resolved(volume), volumesInMemory: self.volumesInMemory)
+                continue
+            }
+            storage.mount(
+                type: volume["type"].map(resolved),
+                source: volume["source"].map(resolved),
+                at: volume["target"].map(resolved) ?? "",
+                volumesInMemory: self.volumesInMemory
+            )
+        }
+        for path in service["tmpfs"]?.asList ?? [] {
+            storage.mount(.memory, at: String(resolved(path).prefix { $0 != ":" }))
+        }
+        if service["volumes_from"] != nil { storage.hasUnknownMounts = true }
+        if let directory = service["working_dir"] { storage.workingDirectory = resolved(directory) }
+    }
+
     private func launch(
         _ name: String,
         _ layers: [YAMLValue],
@@ -120,6 +154,7 @@ struct ComposeProject {
         }
         var launch = Launch(name, at: (last("command") ?? layers[0]).position, input)
         launch.run(try words("entrypoint"), try words("command"), ofImage: image)
+        for layer in layers { self.mountVolumes(of: layer, in: &launch.storage, input) }
         var references: [VariableFile.Reference] = []
         for item in layers.flatMap({ $0["env_file"]?.asList ?? [] }) {
             references.append(

@@ -24,6 +24,7 @@ extension Launch {
         var (files, assignments, entrypoint, dropped) = (
             [String](), [String](), [String](), [String]()
         )
+        var options: [(name: Substring, value: String)] = []
         while let word = rest.popFirst() {
             if Placeholder.unsetName(of: word) != nil, rest.first?.hasPrefix("-") == true {
                 continue
@@ -32,6 +33,9 @@ extension Launch {
                 let references = files.map { VariableFile.Reference(path: $0) }
                 let hasEtcd = Self.isEtcd(image: word) || Placeholder.firstName(in: word) != nil
                 inner.run(entrypoint, Array(rest), ofImage: word)
+                for (name, value) in options {
+                    inner.storage.take(name, Placeholder.filling(value, from: input.supplied))
+                }
                 guard
                     hasEtcd
                         || inner.words.contains(where: { $0.fileName == "etcd" }) && !rest.isEmpty
@@ -50,6 +54,7 @@ extension Launch {
                 return inner
             }
             let value = attached ?? (Self.switches.contains(name) ? "" : rest.popFirst() ?? "")
+            options.append((name, value))
             switch name {
             case "e", "env": assignments.append(value)
             case "env-file": files.append(value)
@@ -78,6 +83,7 @@ extension Launch {
     /// Sets the command of a container; that of an image is taken to be etcd.
     mutating func run(_ entrypoint: [String], _ arguments: [String], ofImage image: String) {
         let needsProgram = entrypoint.isEmpty && arguments.first?.hasPrefix("-") != false
+        self.storage = Storage(ofImage: image)
         self.words = (needsProgram ? ["etcd"] : entrypoint) + arguments
         let repository = Self.repository(of: image)
         self.assumesEtcd = needsProgram && !repository.lowercased().contains("etcd")
@@ -87,6 +93,29 @@ extension Launch {
             self.noteRelease(in: name)
         } else if let word = name.firstRange(of: "etcd") {
             self.noteRelease(in: String(name[word.lowerBound...]))
+        }
+    }
+}
+
+extension Storage {
+    /// Applies an option of `docker run`, if it is about files.
+    fileprivate mutating func take(_ option: Substring, _ value: String) {
+        switch option {
+        case "v", "volume": self.mount(value)
+        case "tmpfs": self.mount(.memory, at: String(value.prefix { $0 != ":" }))
+        case "volumes-from": self.hasUnknownMounts = true
+        case "w", "workdir": self.workingDirectory = value
+        case "mount":
+            func field(_ names: String...) -> String? {
+                value.split(separator: ",").map { $0.split(separator: "=", maxSplits: 1) }
+                    .first { $0.count == 2 && names.contains(String($0[0])) }.map { String($0[1]) }
+            }
+            self.mount(
+                type: value.contains("volume-opt=type=tmpfs") ? "tmpfs" : field("type"),
+                source: field("source", "src"),
+                at: field("target", "destination", "dst") ?? ""
+            )
+        default: break
         }
     }
 }

@@ -10,6 +10,11 @@ struct KubernetesObjects {
         "containers", "volumes", "hostNetwork", "terminationGracePeriodSeconds",
     ]
 
+    /// The keys of the volumes that end with their pod.
+    private static let keysOfVolumesWithinPod: Set = [
+        "name", "emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI", "image",
+    ]
+
     let objects: [YAMLValue]
 
     /// Whether a document has pods, or is a ConfigMap that they can refer to.
@@ -124,6 +129,12 @@ struct KubernetesObjects {
             ofImage: Placeholder.filling(container["image"]?.text ?? "", from: input.supplied)
         )
         launch.mounts = self.mounts(of: container, volumes: spec["volumes"]?.items ?? [])
+        launch.storage.workingDirectory = container["workingDir"]?.text
+        for mount in container["volumeMounts"]?.items ?? [] {
+            let medium = Self.medium(ofVolume: mount["name"]?.text, in: spec, of: object)
+            let path = Placeholder.filling(mount["mountPath"]?.text ?? "", from: input.supplied)
+            launch.storage.mount(medium, at: path)
+        }
         launch.podContainer = container
         launch.gracePeriod = spec["terminationGracePeriodSeconds"]?.integer.map {
             .seconds(min(max($0, 0), 86_400))
@@ -135,6 +146,24 @@ struct KubernetesObjects {
             try launch.limitMemory(to: limit.text, in: .kubernetes, at: limit.position, &input)
         }
         return launch
+    }
+
+    private static func medium(
+        ofVolume name: String?,
+        in spec: YAMLValue,
+        of object: YAMLValue
+    ) -> Storage.Medium {
+        let claims = object[path: "spec.volumeClaimTemplates"]?.items ?? []
+        if claims.contains(where: { $0[path: "metadata.name"]?.text == name }) { return .disk }
+        guard let volume = spec["volumes"]?.items.first(where: { $0["name"]?.text == name }) else {
+            return .unknown
+        }
+        if volume[path: "emptyDir.medium"]?.text == "Memory" { return .memory }
+        if let path = volume[path: "hostPath.path"] { return Storage.host.medium(of: path.text) }
+        // Its driver decides whether it outlasts the pod.
+        if volume["csi"] != nil { return .unknown }
+        // A volume without a source is an emptyDir.
+        return volume.keyNames.isSubset(of: Self.keysOfVolumesWithinPod) ? .container : .disk
     }
 
     private func configMap(_ name: YAMLValue?) -> YAMLValue? {

@@ -21,11 +21,15 @@ struct BootstrapFinding {
             let position = member.settings[setting]?.position ?? member.launch.position
             findings.append(BootstrapFinding(problem: problem, position: position))
         }
+        for member in members {
+            if let problem = member.storageProblem { add(problem, of: member, "data-dir") }
+        }
         var founder: Member?
         for member in members where !member.launch.isChosenAtRunTime {
             if member["force-new-cluster"].map({ ServerFlag("", $0).isOn }) == true {
                 add(.forceNewCluster, of: member, "force-new-cluster")
             }
+            for (problem, setting) in member.refusedSettings { add(problem, of: member, setting) }
             guard let entries = member.listedEntries, let name = member.bootstrapName else {
                 continue
             }
@@ -33,6 +37,11 @@ struct BootstrapFinding {
             guard names.contains(name[...]), !member.advertisesOtherURLs(than: entries) else {
                 add(.memberNotListed, of: member, "initial-cluster")
                 continue
+            }
+            if member["initial-cluster-state"] ?? "new" == "new",
+                member.advertisesUnlistedDefault(entries)
+            {
+                add(.defaultPeerURL, of: member, "initial-cluster")
             }
             guard member.hasStateNew else { continue }
             // The first member of kubeadm lists only itself, and the later ones have the state existing.
@@ -55,6 +64,54 @@ extension Member {
         let launch = self.launch
         let isComplete = launch.missingFiles.isEmpty && !launch.variables.isOpen
         return isComplete ? standard : nil
+    }
+
+    /// The literal values that etcd refuses, whatever the other members have.
+    fileprivate var refusedSettings: [(problem: BootstrapProblem, setting: String)] {
+        guard !self.launch.runsKnownScript else { return [] }
+        var refused: [(problem: BootstrapProblem, setting: String)] = []
+        let entries = (self["initial-cluster"] ?? "").split(separator: ",").filter {
+            !$0.allSatisfy(\.isWhitespace) && Self.isLiteral($0)
+        }
+        let urls = entries.compactMap {
+            $0.wholeMatch(of: /[^=]*=\s*((?i:https?):\/\/[^\s\/=]*:\d*|unixs?:\S*)\s*/)?.1
+        }
+        if urls.count < entries.count { refused.append((.malformedList, "initial-cluster")) }
+        if Set(urls).count < urls.count { refused.append((.duplicateURL, "initial-cluster")) }
+        if let state = self["initial-cluster-state"], Self.isLiteral(state[...]),
+            !["new", "existing"].contains(state)
+        {
+            refused.append((.unknownState, "initial-cluster-state"))
+        }
+        let discovery = ["discovery", "discovery-srv", "discovery-endpoints"].first {
+            self[$0].map { Self.isLiteral($0[...]) } == true
+        }
+        if let discovery, !entries.isEmpty { refused.append((.listAndDiscovery, discovery)) }
+        return refused
+    }
+
+    /// Braces belong to a template that some tool has yet to fill in.
+    private static func isLiteral(_ text: Substring) -> Bool {
+        Placeholder.firstName(in: String(text)) == nil && !text.contains(/[{}]/)
+    }
+
+    /// Whether it advertises `http://localhost:2380` for lack of a setting, and is listed with another URL.
+    fileprivate func advertisesUnlistedDefault(_ entries: Set<Substring>) -> Bool {
+        // A command that has the other peer settings as flags hardly takes this one from a hidden variable.
+        let hasOnlyFlags =
+            self.launch.missingFiles.isEmpty && self["initial-advertise-peer-urls"] == nil
+            && ["initial-cluster", "listen-peer-urls"].allSatisfy(self.hasArgument)
+        // A member that listens on 0.0.0.0 advertises the address of its default route instead.
+        guard let name = self.bootstrapName,
+            hasOnlyFlags || self.knownValue("initial-advertise-peer-urls", default: "") == "",
+            self.knownValue("listen-peer-urls", default: "")?.contains("//0.0.0.0:") == false
+        else { return false }
+        return entries.filter { $0.hasPrefix("\(name)=") }.contains { entry in
+            let url = entry.dropFirst(name.count + 1)
+            let mayBeDefault =
+                url.wholeMatch(of: /http:\/\/(localhost|127\..*|\[::1\]):2380\s*/) != nil
+            return !url.isEmpty && Self.isLiteral(url) && !mayBeDefault
+        }
     }
 
     /// The `NAME=URL` entries of `initial-cluster`; nil unless they are what etcd gets.

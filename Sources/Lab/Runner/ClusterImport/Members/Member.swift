@@ -15,6 +15,7 @@ struct Member {
     var launch: Launch
     /// By the name of their flag.
     private(set) var settings: [String: Setting] = [:]
+    private(set) var hasConfigurationFile = false
 
     /// `launch.words` are etcd's arguments; nil if they start no member, as those of a proxy do.
     init?(_ launch: Launch, _ input: inout Input) throws(YAMLError) {
@@ -146,6 +147,7 @@ struct Member {
             input.note("As in etcd, the configuration file overrides all flags and variables.")
         }
         self.settings = [:]
+        self.hasConfigurationFile = true
         guard !file.isEmpty, let document = try file.documents().first else {
             return input.note(
                 "The configuration file \(file.name) has no settings, so etcd runs with its defaults."

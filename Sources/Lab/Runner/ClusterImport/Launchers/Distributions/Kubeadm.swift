@@ -49,6 +49,7 @@ enum Kubeadm {
             }
             let local = document[path: "etcd.local"]
             launch.add(local, reading: ["imageTag", "extraEnvs", "dataDir"], &input)
+            if let directory = local?["dataDir"] { launch.storage.dataDirectory = directory.text }
             launch.noteRelease(in: local?["imageTag"]?.text ?? "")
             for item in local?["extraEnvs"]?.items ?? [] {
                 let name = item["name"]?.text ?? ""

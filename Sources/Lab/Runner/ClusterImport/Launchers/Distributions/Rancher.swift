@@ -41,6 +41,7 @@ enum Rancher {
         }
         let position = (arguments.first ?? documents[0]).position
         var launch = Launch(distribution: "k3s and RKE2", flags: Self.flags, at: position, &input)
+        launch.storage.dataDirectory = Self.list("data-dir", in: documents).last?.text
         let unit = input.components.first { $0.rancherConfiguration != nil }
         if let unit { Self.apply(unit, to: &launch, &input) }
         if unit?.program != "k3s" {

@@ -26,6 +26,7 @@ extension Launch {
         self.unreadDirectives = Set(keys.filter { $0.wholeMatch(of: /[A-Za-z][\w-]*/) != nil })
             .subtracting(Self.readDirectives)
         self.limits = UnitLimits(of: unit)
+        self.readStorage(of: unit)
         let commands = unit.values("ExecStart", in: "Service")
         guard let command = commands.last else {
             input.note(
@@ -85,6 +86,27 @@ extension Launch {
             )
         }
         return unit.sections
+    }
+
+    private mutating func readStorage(of unit: UnitFile) {
+        self.storage.workingDirectory = unit.values("WorkingDirectory", in: "Service").last.flatMap
+        {
+            try? unit.expandingSpecifiers(String($0.trimmingPrefix("-")), in: "WorkingDirectory")
+        }
+        func fields(of directive: String) -> [[String]] {
+            unit.words(ofList: directive).words.map {
+                $0.trimmingPrefix("-").split(separator: ":").map(String.init)
+            }.filter { !$0.isEmpty }
+        }
+        for entry in fields(of: "TemporaryFileSystem") { self.storage.mount(.memory, at: entry[0]) }
+        // These two bring directories of the host back into such a file system.
+        for entry in fields(of: "StateDirectory") {
+            self.storage.mount(.disk, at: "/var/lib/\(entry[0])")
+        }
+        for entry in fields(of: "BindPaths") {
+            let target = entry.dropFirst().first ?? entry[0]
+            self.storage.mount(Storage.host.medium(of: entry[0]), at: target)
+        }
     }
 
     private mutating func readVariables(
