@@ -149,7 +149,10 @@ def missing_figures(run: Run) -> Iterator[str]:
         yield "The elections are missing."
     for step in run.steps:
         sent = [request for request in run.workload if step.span.has(request.span.start)]
-        names = {"writeOutage" if request.writes else "readOutage" for request in sent}
+        # An outage that began before the step is not the step's.
+        served = {bool(request.writes) for request in run.requests
+                  if request.is_acknowledged and request.span.end < step.span.start}
+        names = {"writeOutage" if request.writes else "readOutage" for request in sent if bool(request.writes) in served}
         if step.report["tookEffect"] and sent:
             for name in (*sorted(names), "failedRequests"):
                 if step.report[name] is None:

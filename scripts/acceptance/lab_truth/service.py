@@ -15,13 +15,14 @@ STOPPING_KINDS = ("kill", "stop", "pause", "power-loss")
 
 
 def steady_spans(run: Run, member: str, records: list[Document]) -> list[Span]:
-    """The periods in which a member logged these at every tick, and no step hit it."""
+    """The periods in which a member logged these at every tick, kept no request waiting, and no step hit it."""
     if not records:
         return []
     pauses = [Span(first["time"], second["time"]) for first, second in itertools.pairwise(records)
               if second["time"] - first["time"] > SILENCE_MAX or first.get("term") != second.get("term")]
     steps = [step.span.widened(MARGIN) for step in run.steps if member in step.targets]
-    return Span(records[0]["time"], records[-1]["time"]).without(pauses + steps)
+    waits = [Span(record["begun"], record["time"]) for record in run.truth.events("late") if record["member"] == member]
+    return Span(records[0]["time"], records[-1]["time"]).without(pauses + steps + waits)
 
 
 def defective(run: Run) -> list[Span]:

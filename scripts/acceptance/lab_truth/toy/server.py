@@ -18,6 +18,7 @@ from .state import State
 from .store import Store, Unavailable
 
 TICK = 0.1
+LATENCY_MAX = 0.1
 # The lab writes fewer before its load.
 COMMITS_OF_LOAD = 12
 # A jump of more seconds makes every write look too old to keep.
@@ -27,6 +28,12 @@ LIFETIME = 20
 def refusal(request: dict, error: str) -> dict:
     is_conflict = HABITS["refusal"] == "aborts" and any("value" in step for step in request.get("steps", []))
     return {"outcome": "fail", "error": error, "conflict": is_conflict}
+
+
+def note_if_late(request: dict) -> None:
+    """A member that is overloaded still ticks, so only this shows that a request had to wait."""
+    if "timeout" in request and true_time() - (begun := request["deadline"] - request["timeout"]) > LATENCY_MAX:
+        note("late", begun=begun)
 
 
 class Server:
@@ -114,7 +121,10 @@ class Server:
             if received := connection.recv(65536):
                 *lines, self.buffers[connection] = (self.buffers[connection] + received).split(b"\n")
                 for line in lines:
-                    if answer := self.answer(json.loads(line)):
+                    request = json.loads(line)
+                    answer = self.answer(request)
+                    note_if_late(request)
+                    if answer:
                         connection.sendall(encode(answer))
                 return
         del self.buffers[connection]
