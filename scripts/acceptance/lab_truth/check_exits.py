@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from . import quorum
 from .check_disks import DAMAGING_KINDS
 from .plan import SITUATIONS, Document
-from .run import Disagreement, Run
+from .run import Disagreement, ReportedStep, Run
 from .spans import Span
 
 # The toy notices a lost link within this time.
@@ -43,10 +43,15 @@ def looks_allowed(run: Run, record: Document) -> bool:
                for entry in run.plan.declared_exits())
 
 
+def onset(run: Run, step: ReportedStep) -> Span:
+    """From a step's request to its effect. A power loss first reads the member's files."""
+    return Span(step.span.start, run.span(step.report["effective"] or step.report["requested"]).start)
+
+
 def can_be_missed(run: Run, record: Document) -> bool:
     """Whether the exit was outside the load, raced with a kill, or came after the start script had died."""
     is_killed = any(step.kind in ("kill", "power-loss") and record["member"] in step.members
-                    and abs(step.span.start - record["time"]) < 0.3 for step in run.steps)
+                    and onset(run, step).widened(0.3).has(record["time"]) for step in run.steps)
     # Without a fault, the lab kills a member as soon as it has removed it.
     is_killed |= record["cause"] == "removed" and run.plan.mix != "operations"
     is_orphan = record["cause"] == "stopped" and run.plan.habits["startScript"] == "waits"
