@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks clock jumps on a system: programs see them, their waits keep their length, and real servers hold.
+"""Checks clock jumps on a system: programs see them, their waits follow them, and real servers hold.
 
     clocks.py TERN [c|static-c|python|go|java|postgres|etcd ...]
 
@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "clock_programs"
 EXAMPLES = PROGRAMS.parents[2] / "examples"
@@ -86,7 +87,8 @@ class Members:
         path.write_text("")
         return {key: float(value) for key, value in (word.split("=") for word in text.split())}
 
-    def expect(self, offset: int) -> None:
+    def expect(self, offset: int, held: float = 0) -> None:
+        """`held` is the time for which a step back has held the waits on the wall clock."""
         wall, monotonic, length = self.asked
         for name in self.names:
             for key, value in self.answer(name).items():
@@ -94,6 +96,7 @@ class Members:
                     "wall": (wall + offset - 1.1, time.time() + offset),
                     "monotonic": (monotonic - EARLY_MAX, time.monotonic()),
                     "wait": (length - EARLY_MAX, length + LATE_MAX),
+                    "until": (max(length, held) - EARLY_MAX, time.monotonic() - monotonic),
                 }[key.partition(".")[0]]
                 require(least <= value <= most, f"at {offset:+} s, {name} has {key}={value}, not {least} to {most}")
 
@@ -101,26 +104,35 @@ class Members:
         self.ask(0.3)
         self.expect(offset)
 
+    def check_held(self, offset: int, step_back: Callable[[], object], step_forward: Callable[[], object]) -> None:
+        """Only the waits on the wall clock last until the clock has returned."""
+        self.ask(4)
+        time.sleep(1)
+        step_back()
+        time.sleep(5)
+        step_forward()
+        self.expect(offset, held=5)
+
 
 def check_programs(lab: Lab, names: list[str]) -> None:
     members = Members(lab, names)
+
+    def jump(offset: int) -> None:
+        lab.call("clock", ",".join(members.names), f"{offset:+}s")
+
     lab.call("up", "cluster.yaml", "--disk-faults")
     try:
         members.check(0)
         for offset in HOUR, -HOUR:
-            # These waits begin before the jump, and the later ones end after its heal.
-            members.ask(2)
-            time.sleep(1)
-            lab.call("clock", ",".join(members.names), f"{offset:+}s")
-            members.expect(0)
+            jump(offset)
             members.check(offset)
             lab.call("restart", *members.names)
             members.check(offset)
-            members.ask(2)
-            time.sleep(1)
             lab.call("heal")
-            members.expect(offset)
             members.check(0)
+        members.check_held(0, lambda: jump(-HOUR), lambda: lab.call("heal"))
+        jump(HOUR)
+        members.check_held(HOUR, lambda: lab.call("heal"), lambda: jump(HOUR))
     finally:
         lab.call("down")
     print(f"clocks: {', '.join(names)} ok")

@@ -17,7 +17,7 @@ public class Times {
             Thread.sleep(milliseconds);
             long slept = System.nanoTime() - start;
             thread.join();
-            System.out.println("wall.now=" + now / 1000 + " wait.sleep=" + slept / 1e9 + " wait.parkUntil=" + parked[0] / 1e9);
+            System.out.println("wall.now=" + now / 1000 + " wait.sleep=" + slept / 1e9 + " until.park=" + parked[0] / 1e9);
         }
     }
 }

@@ -61,7 +61,10 @@ static struct wait {
     void (*run)(void);
     pthread_t thread;
     double length;
-} waits[] = {{"condition", condition}, {"sleep", sleep_until}, {"timer", timer}, {"semaphore", semaphore}, {"poll", post}};
+} waits[] = {
+    {"until.condition", condition}, {"until.sleep", sleep_until}, {"until.timer", timer},
+    {"wait.semaphore", semaphore}, {"wait.poll", post},
+};
 
 static void *measure(void *argument) {
     struct wait *wait = argument;
@@ -86,7 +89,7 @@ int main(void) {
         for (int index = 0; index < COUNT; index++) pthread_create(&waits[index].thread, NULL, measure, &waits[index]);
         for (int index = 0; index < COUNT; index++) {
             pthread_join(waits[index].thread, NULL);
-            printf(" wait.%s=%f", waits[index].name, waits[index].length);
+            printf(" %s=%f", waits[index].name, waits[index].length);
         }
         puts("");
         fflush(stdout);

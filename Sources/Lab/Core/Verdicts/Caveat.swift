@@ -18,6 +18,7 @@ package struct Caveat: Sendable, Hashable, Codable {
         package static let uncheckedIsolation = Self(rawValue: "uncheckedIsolation")
         package static let uncheckedFailover = Self(rawValue: "uncheckedFailover")
         package static let partialJump = Self(rawValue: "partialJump")
+        package static let partialDiskFault = Self(rawValue: "partialDiskFault")
         package static let suspectChecker = Self(rawValue: "suspectChecker")
 
         package let rawValue: String
@@ -59,6 +60,7 @@ extension Judgement {
             self.idleProgram,
             self.delayedStart,
             self.partialJump,
+            self.partialDiskFault,
             self.suspectChecker,
             lacksTransactions ? .uncheckedIsolation : nil,
         ].compactMap(\.self)
@@ -90,14 +92,24 @@ extension Judgement {
     }
 
     private var partialJump: Caveat? {
-        guard let fault = self.course.faults.first(where: { !$0.gapsOfJump.isEmpty }) else {
-            return nil
+        self.sentences(on: \.gapsOfJump).map {
+            Caveat(kind: .partialJump, sentence: "\($0) The lab may have stalled that member.")
         }
-        let gaps = fault.gapsOfJump.map(\.detail).joined(separator: ", and ").escapingControls
-        return Caveat(
-            kind: .partialJump,
-            sentence: "In \(fault.title), \(gaps). The lab may have stalled that member."
-        )
+    }
+
+    private var partialDiskFault: Caveat? {
+        self.sentences(on: \.gapsOfDiskFault).map { Caveat(kind: .partialDiskFault, sentence: $0) }
+    }
+
+    /// Names each difference from the real fault once, with the first fault that had it; nil if there is none.
+    private func sentences(on gaps: (FaultRecord) -> [ProbeResult]) -> String? {
+        var named: Set<String> = []
+        let sentences = self.course.faults.compactMap { fault -> String? in
+            let details = gaps(fault).map(\.detail).filter { named.insert($0).inserted }
+            guard !details.isEmpty else { return nil }
+            return "In \(fault.title), \(details.joined(separator: ", and ").escapingControls)."
+        }
+        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
     }
 
     /// No answer at all can prove a violation, so such a checker takes an unknown outcome for a known one.

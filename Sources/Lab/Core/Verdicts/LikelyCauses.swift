@@ -56,10 +56,17 @@ extension Judgement {
             let probe = failed.probes.first(where: { !$0.passed }), probe.phase == .during
         else { return [] }
         let call = disk.effect.needsWrites ? "write" : "sync"
+        let marks = failed.probes.filter { $0.name == probe.name }.map(\.mark)
         let remedy =
-            disk.file == nil
-            ? "Configure the member to \(call) more often, or leave this fault out."
-            : "Check --file, or lengthen the fault."
+            if marks.contains(.unaffectedIO) {
+                "Configure the member to use plain writes and syncs, or leave this fault out."
+            } else if marks.contains(.noFiles) {
+                "The member has no data in its data directory. Make it keep its files there, or leave this fault out."
+            } else if disk.file == nil {
+                "Configure the member to \(call) more often, or leave this fault out."
+            } else {
+                "Check --file, or lengthen the fault."
+            }
         return [
             "Cause: \"\(failed.fault)\" acts only on \(call)s, and the lab saw none that it could affect. \(remedy)"
         ]

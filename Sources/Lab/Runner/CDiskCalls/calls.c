@@ -48,29 +48,32 @@
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
 // sync_file_range is absent, because it flushes neither metadata nor the disk's cache.
-static const unsigned syncs[] = {SYS_fsync, SYS_fdatasync, SYS_syncfs, SYS_sync};
+static const unsigned syncs[] = {SYS_fsync, SYS_fdatasync, SYS_syncfs, SYS_sync, SYS_io_submit, SYS_io_uring_setup};
 
 static const unsigned changes[] = {
     SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_pwritev2, SYS_fallocate, SYS_ftruncate,
-    SYS_sendfile, SYS_splice, SYS_copy_file_range, SYS_io_submit, SYS_io_uring_setup,
+    SYS_sendfile, SYS_splice, SYS_copy_file_range,
     SYS_truncate, SYS_mkdirat, SYS_renameat, SYS_renameat2, SYS_unlinkat,
 #ifdef SYS_mkdir
     SYS_creat, SYS_mkdir, SYS_rename, SYS_unlink, SYS_rmdir,
 #endif
 };
 
-/// The calls that matter only if an argument has one of some flags.
+/// The calls that matter only if an argument has one of some flags: always, or where changes are intercepted.
 static const struct {
-    unsigned number, argument, flags;
-    bool is_sync;
+    unsigned number, argument, sync_flags, change_flags;
 } flagged[] = {
-    {SYS_msync, 2, MS_SYNC, true},
-    {SYS_mmap, 3, MAP_SHARED, false},
-    {SYS_openat, 2, O_CREAT | O_TRUNC, false},
+    {SYS_msync, 2, MS_SYNC, 0},
+    {SYS_mmap, 3, 0, MAP_SHARED},
+    {SYS_pwritev2, 5, RWF_DSYNC | RWF_SYNC, 0},
+    {SYS_openat, 2, O_DSYNC, O_CREAT | O_TRUNC},
 #ifdef SYS_open
-    {SYS_open, 1, O_CREAT | O_TRUNC, false},
+    {SYS_open, 1, O_DSYNC, O_CREAT | O_TRUNC},
 #endif
 };
+
+/// The calls with which a program reports an error. The lab notices an interrupted call only at the next one.
+static const unsigned messages[] = {SYS_write, SYS_writev};
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (field))
 #define RETURN(action) BPF_STMT(BPF_RET | BPF_K, (action))
@@ -82,7 +85,8 @@ static int install(bool writes, bool clocks) {
         errno = ENOSYS;
         return -1;
     }
-    struct sock_filter code[5 + 2 * (COUNT(syncs) + COUNT(changes)) + 5 * COUNT(flagged) + CLOCK_FILTER_LENGTH_MAX];
+    struct sock_filter code[5 + 2 * (COUNT(syncs) + COUNT(changes)) + 5 * (COUNT(flagged) + COUNT(messages))
+                            + CLOCK_FILTER_LENGTH_MAX];
     unsigned short length = 0;
     EMIT(LOAD(offsetof(struct seccomp_data, arch)));
     EMIT(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0));
@@ -95,11 +99,19 @@ static int install(bool writes, bool clocks) {
         EMIT(RETURN(SECCOMP_RET_USER_NOTIF));
     }
     for (size_t index = 0; index < COUNT(flagged); index++) {
-        if (!writes && !flagged[index].is_sync) continue;
+        unsigned flags = flagged[index].sync_flags | (writes ? flagged[index].change_flags : 0);
+        if (flags == 0) continue;
         EMIT(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, flagged[index].number, 0, 4));
         // Both architectures are little-endian, so this is the argument's lower half.
         EMIT(LOAD(offsetof(struct seccomp_data, args) + 8 * flagged[index].argument));
-        EMIT(BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, flagged[index].flags, 0, 1));
+        EMIT(BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, flags, 0, 1));
+        EMIT(RETURN(SECCOMP_RET_USER_NOTIF));
+        EMIT(RETURN(SECCOMP_RET_ALLOW));
+    }
+    for (size_t index = 0; clocks && index < COUNT(messages); index++) {
+        EMIT(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, messages[index], 0, 4));
+        EMIT(LOAD(offsetof(struct seccomp_data, args)));
+        EMIT(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, STDERR_FILENO, 1, 0));
         EMIT(RETURN(SECCOMP_RET_USER_NOTIF));
         EMIT(RETURN(SECCOMP_RET_ALLOW));
     }
@@ -319,11 +331,12 @@ bool tern_disk_receive(int listener, struct tern_disk_call *call) {
     }
 }
 
-bool tern_disk_aio_descriptor(struct tern_disk_call call, int64_t index, int32_t *descriptor) {
+bool tern_disk_aio_descriptor(struct tern_disk_call call, int64_t index, int32_t *descriptor, bool *writes) {
     uint64_t address;
     struct iocb request;
     if (!tern_read_memory(call.thread, call.address + index * sizeof address, &address, sizeof address)) return false;
     if (!tern_read_memory(call.thread, address, &request, sizeof request)) return false;
+    *writes = request.aio_lio_opcode == IOCB_CMD_PWRITE || request.aio_lio_opcode == IOCB_CMD_PWRITEV;
     switch (request.aio_lio_opcode) {
     case IOCB_CMD_PREAD:
     case IOCB_CMD_PREADV:
@@ -342,11 +355,11 @@ bool tern_disk_may_be_writing(int32_t thread) {
     int number;
     bool is_waiting = fscanf(file, "%d", &number) == 1;
     fclose(file);
-    if (!is_waiting) return true;
+    if (!is_waiting || number == SYS_io_submit) return true;
     for (size_t index = 0; index < COUNT(changes); index++)
         if (changes[index] == (unsigned)number) return true;
     for (size_t index = 0; index < COUNT(flagged); index++)
-        if (flagged[index].number == (unsigned)number && flagged[index].flags & O_TRUNC) return true;
+        if (flagged[index].number == (unsigned)number && flagged[index].change_flags & O_TRUNC) return true;
     return false;
 }
 

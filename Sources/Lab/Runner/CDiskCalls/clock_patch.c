@@ -14,16 +14,25 @@ __asm__(".pushsection .rodata\n"
         "  test %edi, %edi\n"  // CLOCK_REALTIME
         "  jz 1f\n"
         "  cmp $5, %edi\n"  // CLOCK_REALTIME_COARSE
+        "  je 1f\n"
+        "  cmp $8, %edi\n"  // CLOCK_REALTIME_ALARM
+        "  je 1f\n"
+        "  cmp $11, %edi\n"  // CLOCK_TAI
         "  jne 2f\n"
         "1: mov 8(%rsi), %rdx\n"
         "  call 4f\n"
         "  mov %rdx, 8(%rsi)\n"
         "  xor %eax, %eax\n"
         "2: ret\n"
-        "3: mov patch_end(%rip), %r9d\n"  // Performs the system call eax.
+        "3: mov patch_end(%rip), %r9d\n"  // Performs the system call eax, and repeats it after EINTR.
+        "  push %rax\n"
         "  syscall\n"
+        "  pop %rcx\n"
         "  xor %r9d, %r9d\n"
-        "  ret\n"
+        "  cmp $-4, %eax\n"
+        "  jne 2b\n"
+        "  mov %ecx, %eax\n"
+        "  jmp 3b\n"
         "4: imul $1000000000, (%rsi), %rax\n"  // Shifts the seconds at rsi and the nanoseconds in rdx.
         "  add %rdx, %rax\n"
         "  lea patch_end(%rip), %r8\n"

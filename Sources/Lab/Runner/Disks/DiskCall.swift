@@ -23,7 +23,7 @@ enum DiskCall {
     /// The creation of a writable shared mapping.
     case map(File)
     /// Writes or syncs through AIO, whose completion the lab does not see.
-    case asynchronous([File])
+    case asynchronous([File], written: [File])
     /// A call after which any file may be synced unseen, such as the setup of an io_uring.
     case opaque
     case allocate(File, sizeMin: Int, zeroed: Range<Int>)
@@ -46,25 +46,43 @@ enum DiskCall {
     var needsSpace: Bool {
         switch self {
         case .write, .allocate, .create: true
-        case .sync, .truncate, .rename, .delete, .irreversible, .map, .asynchronous, .opaque: false
+        case .asynchronous(_, let written): !written.isEmpty
+        case .sync, .truncate, .rename, .delete, .irreversible, .map, .opaque: false
         }
+    }
+
+    /// Whether the last part of a path matches a glob pattern.
+    static func matches(_ path: String, _ pattern: String) -> Bool {
+        fnmatch(pattern, String(path.split(separator: "/").last ?? ""), 0) == 0
     }
 
     /// Whether the name of one of its files matches a glob pattern.
     func concerns(_ pattern: String) -> Bool {
-        func matches(_ path: String) -> Bool {
-            fnmatch(pattern, String(path.split(separator: "/").last ?? ""), 0) == 0
+        func matches(_ path: String) -> Bool { Self.matches(path, pattern) }
+        func hasMatchingName(_ file: File) -> Bool {
+            (try? Files.destination(ofLink: file)).map(matches) ?? false
         }
         switch self {
         case .sync(.file(let file)), .write(let file, _), .allocate(let file, _, _),
             .truncate(let file, _):
-            guard let path = try? Files.destination(ofLink: file) else { return false }
-            return matches(path)
+            return hasMatchingName(file)
+        case .asynchronous(let files, _): return files.contains(where: hasMatchingName)
         case .sync(.mappings(let mappings)): return mappings.contains { matches($0.path) }
         case .sync(.disk): return true
         case .create(let path), .delete(let path): return matches(path)
         case .rename(let source, let destination): return matches(source) || matches(destination)
-        case .irreversible, .map, .asynchronous, .opaque: return false
+        case .irreversible, .map, .opaque: return false
+        }
+    }
+}
+
+extension tern_disk_action {
+    var isSync: Bool {
+        switch self {
+        case .TERN_DISK_SYNC, .TERN_DISK_SYNC_MAPPING, .TERN_DISK_SYNC_FILE_SYSTEM,
+            .TERN_DISK_SYNC_ALL:
+            true
+        default: false
         }
     }
 }

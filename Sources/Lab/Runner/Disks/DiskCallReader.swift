@@ -60,6 +60,21 @@ struct DiskCallReader {
         }
     }
 
+    /// The way in which a call syncs without a sync that the lab could delay or fail, and the files that it concerns.
+    func otherSync(in call: tern_disk_call) -> (gap: DiskGap, call: DiskCall)? {
+        switch call.action {
+        case .TERN_DISK_SUBMIT_AIO:
+            guard let own = self.submission(call), case .asynchronous = own else { return nil }
+            return (.aio, own)
+        case .TERN_DISK_WRITE where call.flags & O_DSYNC != 0:
+            return self.read(call).map { (.synchronousWrites, $0) }
+        case .TERN_DISK_OPEN where call.flags & O_DSYNC != 0 && call.flags & O_ACCMODE != O_RDONLY:
+            guard let path = self.path(call.path, of: call), self.contains(path) else { return nil }
+            return (.synchronousWrites, .create(path))
+        default: return nil
+        }
+    }
+
     private func contains(_ path: String) -> Bool {
         self.locator.contains(path) && !self.locator.directories.contains(path)
     }
@@ -99,12 +114,17 @@ struct DiskCallReader {
 
     private func submission(_ call: tern_disk_call) -> DiskCall? {
         var files: [DiskCall.File] = []
+        var written: [DiskCall.File] = []
         for index in 0..<max(0, call.length) {
-            var request = call
-            guard tern_disk_aio_descriptor(call, index, &request.descriptor) else { return .opaque }
-            if let file = self.file(of: request) { files.append(file) }
+            var (request, writes) = (call, false)
+            guard tern_disk_aio_descriptor(call, index, &request.descriptor, &writes) else {
+                return .opaque
+            }
+            guard let file = self.file(of: request) else { continue }
+            files.append(file)
+            if writes { written.append(file) }
         }
-        return files.isEmpty ? nil : .asynchronous(files)
+        return files.isEmpty ? nil : .asynchronous(files, written: written)
     }
 
     private func allocation(_ call: tern_disk_call) -> DiskCall? {

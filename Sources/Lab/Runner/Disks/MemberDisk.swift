@@ -5,6 +5,7 @@ import Glibc
 import LabPlatform
 package import Platform
 import Synchronization
+import Tracing
 
 /// The disk of one member, as its processes see it: with the faults that are set, and its unsynced changes.
 package final class MemberDisk: Sendable {
@@ -28,6 +29,7 @@ package final class MemberDisk: Sendable {
         var patterns: [Int: String] = [:]
         /// The number of calls that each condition has delayed or failed.
         var hits: [Int: Int] = [:]
+        var gaps = DiskGapLog()
         var interruptions = InterruptedCalls()
         var directories: [String] = []
         var untestedFiles: [String] = []
@@ -51,11 +53,15 @@ package final class MemberDisk: Sendable {
             self.outage == nil && listener.process >= self.firstPoweredProcess
         }
 
-        /// The conditions that match, which are counted as hits.
-        mutating func hit(by call: DiskCall, _ matches: (Condition) -> Bool) -> [Int: Condition] {
-            let found = self.conditions.filter {
+        func matching(_ call: DiskCall, _ matches: (Condition) -> Bool) -> [Int: Condition] {
+            self.conditions.filter {
                 matches($0.value) && self.patterns[$0.key].map(call.concerns) != false
             }
+        }
+
+        /// The conditions that match, which are counted as hits.
+        mutating func hit(by call: DiskCall, _ matches: (Condition) -> Bool) -> [Int: Condition] {
+            let found = self.matching(call, matches)
             for id in found.keys { self.hits[id, default: 0] += 1 }
             return found
         }
@@ -129,7 +135,8 @@ package final class MemberDisk: Sendable {
             var call = tern_disk_call()
             var nextID: UInt64?
             while tern_disk_receive(listener.descriptor, &call) {
-                if let nextID, call.id != nextID {
+                // Go's handlers have SA_RESTART, so its frequent preemption signals fail no call.
+                if let nextID, call.id != nextID, !TracedProcess(thread: call.thread).isGo {
                     self.state.withLock { $0.interruptions.note(at: MonotonicClock.now()) }
                 }
                 nextID = call.id &+ 1
@@ -195,6 +202,10 @@ package final class MemberDisk: Sendable {
         if let clock = self.clock, call.action == .TERN_DISK_CLOCK {
             return clock.serve(call, listener)
         }
+        self.noteGaps(of: call, through: reader)
+        guard call.action.isSync || self.interception == .writes else {
+            return tern_disk_continue(listener.descriptor, call.id)
+        }
         let own = reader.read(call)
         // The files of a caller that was killed meanwhile only seem to be hidden.
         if case .opaque = own, !tern_disk_is_waiting(listener.descriptor, call.id) { return }
@@ -208,6 +219,46 @@ package final class MemberDisk: Sendable {
         self.continueSync(call.id, listener) {
             $0.noteSync(ofOutside: DiskCallReader.handle(of: call))
         }
+    }
+
+    private func noteGaps(of call: tern_disk_call, through reader: DiskCallReader) {
+        if call.action == .TERN_DISK_SET_UP_IO_URING {
+            self.clock?.noteLasting(.ioUring)
+            return self.state.withLock { state in
+                let faults = Array(state.conditions.keys)
+                state.gaps.noteIOUring(during: faults)
+            }
+        }
+        guard self.state.withLock({ !$0.conditions.isEmpty }), let sync = reader.otherSync(in: call)
+        else { return }
+        self.state.withLock { state in
+            let faults = state.matching(sync.call) { $0 != .full }.keys
+            state.gaps.note(sync.gap, during: faults)
+        }
+    }
+
+    /// Looks for files that these processes have changed past a fault, which must still be set.
+    package func inspect(_ processes: [Int32], for id: Int) {
+        let (condition, pattern, start, directories) = self.state.withLock {
+            ($0.conditions[id], $0.patterns[id], $0.gaps.start(of: id), $0.directories)
+        }
+        guard let condition, let start else { return }
+        let files = HeldFiles(in: directories, named: pattern, changedSince: start)
+        let isFull = condition == .full
+        let hasGap = processes.contains {
+            isFull ? files.areMapped(by: $0) : files.areSynchronous(in: $0)
+        }
+        guard hasGap else { return }
+        self.state.withLock { $0.gaps.note(isFull ? .mapping : .synchronousWrites, during: [id]) }
+    }
+
+    /// The differences from the real fault that the member has met under a fault.
+    package func gaps(of id: Int) -> Set<DiskGap> { self.state.withLock { $0.gaps.gaps(of: id) } }
+
+    /// Whether any file in its directories has data.
+    package var hasFiles: Bool {
+        DirectoryListing(of: self.state.withLock { $0.directories }).entries.values
+            .contains(where: \.hasData)
     }
 
     /// Makes the changes before the first readiness durable, as the kernel's writeback does in a cluster of any age.
@@ -226,9 +277,11 @@ package final class MemberDisk: Sendable {
 
     /// Completes a power loss; after any other end, the changes stay unsynced in the page cache.
     package func processEnded() async {
+        self.clock?.processEnded()
         let outage = self.state.withLock { state in
             state.exitTime = MonotonicClock.now()
             state.process += 1
+            state.gaps.endProcess()
             state.trap.take()?.disarm()
             if state.interception == .writes { state.readLog.begin(atExit: state.exitTime) }
             if state.outage != nil { state.firstPoweredProcess = state.process }
@@ -270,7 +323,10 @@ package final class MemberDisk: Sendable {
     ///
     /// A condition outlasts the member's processes.
     package func set(_ condition: Condition?, for id: Int, files pattern: String? = nil) {
-        self.state.withLock { ($0.conditions[id], $0.patterns[id]) = (condition, pattern) }
+        self.state.withLock { state in
+            (state.conditions[id], state.patterns[id]) = (condition, pattern)
+            if condition != nil { state.gaps.begin(id, at: WallTime.now()) }
+        }
     }
 
     package func hasCondition(for id: Int) -> Bool {
@@ -332,7 +388,9 @@ package final class MemberDisk: Sendable {
     ) -> Bool {
         self.state.withLock { state in
             guard state.outage == nil, state.process == listener.process else { return true }
-            guard !call.needsSpace || state.hit(by: call, { $0 == .full }).isEmpty else {
+            let full = call.needsSpace ? state.hit(by: call, { $0 == .full }) : [:]
+            guard full.isEmpty else {
+                if case .asynchronous = call { state.gaps.note(.earlyAIOError, during: full.keys) }
                 tern_disk_answer(listener.descriptor, id, ENOSPC)
                 return true
             }
@@ -355,6 +413,10 @@ package final class MemberDisk: Sendable {
                 case .failing: scope.canFail
                 case .full: false
                 }
+            }
+            if case .file(let file) = scope {
+                let failing = conditions.filter { $0.value == .failing }
+                state.gaps.noteSync(of: file, failedBy: Array(failing.keys))
             }
             if state.wasReady { state.hasSyncedSinceReady = true }
             return (conditions, state.changes.beginSync(of: scope))

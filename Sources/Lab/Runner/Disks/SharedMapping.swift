@@ -13,6 +13,7 @@ struct SharedMapping {
     let inode: ino_t
     /// The offsets in the file.
     let range: Range<Int>
+    let isWritable: Bool
 
     /// A path that leads the lab to the file.
     var handle: String { FileLocator.handle(of: self.path, in: self.process) }
@@ -36,6 +37,7 @@ struct SharedMapping {
         let start = offset + (part.lowerBound - bounds[0])
         self.path = String(words[5].drop { $0 == " " })
         self.inode = inode
+        self.isWritable = words[1].contains("w")
         self.process = process
         self.range = start..<start + part.count
     }

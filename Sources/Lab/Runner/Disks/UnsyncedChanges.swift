@@ -129,7 +129,7 @@ struct UnsyncedChanges {
             // The file is kept, so its creation must be too.
             self.entries.commitAll()
             if let id = FileID(of: file) { self.untested.mapped.insert(id) }
-        case .asynchronous(let files):
+        case .asynchronous(let files, _):
             self.entries.commitAll()
             for id in files.compactMap(FileID.init(of:)) {
                 self.files[id] = nil

@@ -98,6 +98,16 @@ package struct TracedProcess: Sendable {
         return lines?.first { $0.hasPrefix("\(field):") }?.split(separator: "\t").last
     }
 
+    /// The ID of its process, also if `pid` is that of another thread; nil if the thread has ended.
+    package var processID: Int32? { self.status("Tgid").flatMap { Int32($0) } }
+
+    /// Whether its program was built with Go.
+    package var isGo: Bool {
+        let file = URL(filePath: self.path("exe"))
+        guard let data = try? Data(contentsOf: file, options: .alwaysMapped) else { return false }
+        return (try? ELFImage(data: data).sections(endingIn: ".go.buildinfo"))?.isEmpty == false
+    }
+
     package func read(_ range: Range<Int>) throws -> Data {
         var bytes = [UInt8](repeating: 0, count: range.count)
         try self.withMemory("reading") {

@@ -95,4 +95,18 @@ import Verdicts
         #expect(remarks.contains { $0.contains("acts only on syncs") } == (phase == .during))
         #expect(remarks.contains { $0.contains("tern doctor") } == (phase == .before))
     }
+
+    @Test(arguments: [ProbeResult.Mark.spared, .unaffectedIO, .noFiles])
+    func `more writes are advised only if the fault could affect them`(
+        mark: ProbeResult.Mark
+    ) throws {
+        let probes = [
+            ProbeResult(phase: .during, name: "disk s1", passed: false, detail: "none"),
+            ProbeResult(phase: .after, name: "disk s1", passed: true, detail: "a gap", mark: mark),
+        ]
+        let judgement = try self.judge("full-disk s1", probes: probes)
+        #expect(judgement.remarks.contains { $0.contains("more often") } == (mark == .spared))
+        let hasCaveat = judgement.caveats.contains { $0.kind == .partialDiskFault }
+        #expect(hasCaveat == (mark == .unaffectedIO))
+    }
 }

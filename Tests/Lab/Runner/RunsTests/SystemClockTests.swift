@@ -26,7 +26,7 @@ struct SystemClockTests {
         return (result.status, (result.output + result.errors).replacing(/\s+/, with: " "))
     }
 
-    @Test func `programs and their children see a jump, and their waits keep their length`()
+    @Test func `programs and their children see a jump, and their waits follow it`()
         async throws
     {
         let script = "\(BuiltTool.repository())/scripts/acceptance/clocks.py"
@@ -58,7 +58,7 @@ struct SystemClockTests {
                     time.sleep(0.05)
                 """
         )
-        #expect(status == 2 && text.contains("did not reach all of it"), "\(text)")
+        #expect(status == 2 && text.contains("differed from a real one"), "\(text)")
     }
 
     @Test(arguments: ["+1h", "-1h"])

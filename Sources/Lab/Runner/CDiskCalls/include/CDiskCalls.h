@@ -38,6 +38,7 @@ struct tern_disk_path {
 
 /// An intercepted call, in a form that does not depend on the architecture.
 struct tern_disk_call {
+    /// The kernel numbers a listener's calls in sequence, including those that a signal withdraws.
     uint64_t id;
     int32_t thread;
     enum tern_disk_action action;
@@ -76,7 +77,7 @@ bool tern_disk_stat(const char *path, bool follows_link, struct tern_disk_status
 /// 0 if this kernel and architecture can intercept calls, and otherwise an errno.
 int tern_disk_check(void);
 
-/// Intercepts this thread's syncs, with `writes` also its other changes to files, and with `clocks` the calls of
+/// Intercepts this thread's syncs and AIO, with `writes` also its other changes to files, and with `clocks` the calls of
 /// CClockCalls.h. It sends the listener to a Unix socket. The filter survives exec. Returns 0 or an errno.
 int tern_disk_intercept(bool writes, bool clocks, int socket);
 
@@ -88,7 +89,7 @@ bool tern_disk_receive(int listener, struct tern_disk_call *call);
 
 /// The descriptor that one request of an AIO submission writes or syncs. It is -1 for other requests.
 /// Returns false if the request cannot be read.
-bool tern_disk_aio_descriptor(struct tern_disk_call call, int64_t index, int32_t *descriptor);
+bool tern_disk_aio_descriptor(struct tern_disk_call call, int64_t index, int32_t *descriptor, bool *writes);
 
 /// False if a thread has ended, or waits in a call that changes no file.
 bool tern_disk_may_be_writing(int32_t thread);

@@ -19,6 +19,9 @@ package actor WallClockDriver: FaultDriver {
     /// The processes without it in the last sweep; a new program has none for a moment.
     private var suspects: [Int32: ContinuousClock.Instant] = [:]
 
+    /// The daemons of each member that only their patch shows to be its own.
+    private var strays: [String: [ProcessTree]] = [:]
+
     package init?(_ fault: Fault, injector: FaultInjector) {
         guard let clock = fault.clock else { return nil }
         self.jump = clock.jump
@@ -34,7 +37,7 @@ package actor WallClockDriver: FaultDriver {
 
     package func apply(_ fault: ActiveFault) async {
         let members = fault.action.members
-        for member in members { await self.clock(of: member)?.jump(to: self.jump) }
+        await self.step(members, to: self.jump)
         await self.sweep(members, awaitingReads: true)
         self.sweeper = Task {
             while (try? await Task.sleep(for: Self.sweepInterval)) != nil {
@@ -51,7 +54,7 @@ package actor WallClockDriver: FaultDriver {
         self.sweeper?.cancel()
         await self.sweeper?.value
         let members = fault.action.members
-        for member in members { await self.clock(of: member)?.jump(to: 0) }
+        await self.step(members, to: 0)
         for _ in 0..<2 {
             await self.sweep(members, awaitingReads: false)
             try? await Task.sleep(for: Self.sweepInterval)
@@ -63,7 +66,28 @@ package actor WallClockDriver: FaultDriver {
     }
 
     private func processes(of member: String) async -> [ProcessState] {
-        await self.injector.units.launcher(of: member)?.processTree(of: member)?.processes ?? []
+        let tree = await self.injector.units.launcher(of: member)?.processTree(of: member)
+        let trees = [tree].compactMap(\.self) + (self.strays[member] ?? [])
+        return trees.flatMap(\.processes)
+    }
+
+    private func step(_ members: [String], to offset: Int64) async {
+        let lab = ProcessIdentity.current.pid
+        let children = ProcessTable.all().filter { $0.parent == lab }.map(\.pid)
+        for member in members {
+            guard let clock = await self.clock(of: member) else { continue }
+            self.strays[member] = nil
+            let known = Set(await self.processes(of: member).map(\.pid))
+            self.strays[member] = children.filter { !known.contains($0) && clock.owns($0) }
+                .map { ProcessTree(ProcessIdentity(pid: $0)) }
+            let processes = await self.processes(of: member).map(\.pid)
+            await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+                DetachedThread.start {
+                    clock.jump(to: offset, in: processes)
+                    continuation.resume()
+                }
+            }
+        }
     }
 
     private func sweep(_ members: [String], awaitingReads: Bool) async {
@@ -133,10 +157,8 @@ package actor WallClockDriver: FaultDriver {
     /// A real jump would have reached these too, so the lab may have stalled or confused the member.
     private func gaps(of member: String) async -> [ProbeResult] {
         guard let seen = await self.clock(of: member)?.sightings else { return [] }
-        let crowd = seen.hadManyWaits ? ["the lab performed the waits of too many threads"] : []
         let details =
-            seen.uncorrectedCalls.sorted().map { "the deadlines of \($0) stayed on the true clock" }
-            + crowd
+            seen.gaps.sorted().map(\.clause)
             + (self.unreached[member] ?? []).sorted().map { "the program \($0) kept the true time" }
         return details.map {
             ProbeResult(
@@ -146,6 +168,21 @@ package actor WallClockDriver: FaultDriver {
                 detail: $0,
                 mark: .partialJump
             )
+        }
+    }
+}
+
+extension ClockGap {
+    fileprivate var clause: String {
+        switch self {
+        case .deadlines(let call): "the deadlines of \(call) stayed on the true clock"
+        case .runningWait: "a running wait kept its length, because ptrace could not interrupt it"
+        case .manyWaits: "the lab performed the waits of too many threads"
+        case .timerCancellation: "a timer with TFD_TIMER_CANCEL_ON_SET was not cancelled"
+        case .adjtimex: "adjtimex returned the true time"
+        case .socketTimes: "the timestamps of a socket stayed on the true clock"
+        case .ioUring: "any deadlines and file times of io_uring stayed on the true clock"
+        case .fileTimes: "a process in its own user namespace saw the true times of files"
         }
     }
 }

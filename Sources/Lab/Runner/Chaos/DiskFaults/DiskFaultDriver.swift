@@ -3,6 +3,7 @@ import Launchers
 import Disks
 package import Faults
 import LabPlatform
+import Platform
 
 /// Makes members' disks slow, full or failing.
 package actor DiskFaultDriver: FaultDriver {
@@ -86,6 +87,10 @@ package actor DiskFaultDriver: FaultDriver {
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async {
+        for (member, disk) in self.disks where await self.hasOwnFiles(member) {
+            let tree = await self.injector.units.launcher(of: member)?.processTree(of: member)
+            disk.inspect(tree?.processes.map(\.pid) ?? [], for: fault.id)
+        }
         for disk in self.disks.values { disk.set(nil, for: fault.id) }
         await self.restartExited(by: fault)
     }
@@ -107,8 +112,42 @@ package actor DiskFaultDriver: FaultDriver {
                 [await self.probeRecovery(of: $0, fault)]
             }
             restarts.cancel()
-            return results + self.sparedDisks(fault)
+            return await results + self.sparedDisks(fault) + self.gaps(of: fault)
         }
+    }
+
+    /// False for etcd's layout, in which each write with `O_DSYNC` follows a sync, and no mapping takes data.
+    private func hasOwnFiles(_ name: String) async -> Bool {
+        guard let cluster = await self.injector.cluster,
+            let member = cluster.members.first(where: { $0.name == name })
+        else { return false }
+        return cluster.ownDirectory(of: member) != nil
+    }
+
+    /// Names what a real disk would have done differently to each member.
+    private func gaps(of fault: ActiveFault) async -> [ProbeResult] {
+        var results: [ProbeResult] = []
+        for member in fault.action.members {
+            guard let disk = self.disks[member] else { continue }
+            var gaps = disk.gaps(of: fault.id)
+            if await !self.hasOwnFiles(member) { gaps.remove(.synchronousWrites) }
+            var notes: [(detail: String, mark: ProbeResult.Mark)] = gaps.sorted().map {
+                ($0.clause(for: member), $0 == .earlyAIOError ? .unusualError : .unaffectedIO)
+            }
+            if disk.hits(of: fault.id) == 0, !disk.hasFiles {
+                notes.append(("has no data in its directories", .noFiles))
+            }
+            results += notes.map {
+                ProbeResult(
+                    phase: .after,
+                    name: "disk \(member)",
+                    passed: true,
+                    detail: $0.detail,
+                    mark: $0.mark
+                )
+            }
+        }
+        return results
     }
 
     /// Names the members that got no error, since the fault explains no exit of theirs.
@@ -233,5 +272,20 @@ package actor DiskFaultDriver: FaultDriver {
             if disk?.hasSyncedSinceReady == true { return true }
         }
         return false
+    }
+}
+
+extension DiskGap {
+    fileprivate func clause(for member: String) -> String {
+        switch self {
+        case .aio: "the AIO requests of \(member) were not affected"
+        case .ioUring: "any file I/O of \(member) through io_uring was not affected"
+        case .synchronousWrites: "the writes of \(member) with O_DSYNC or O_SYNC were not affected"
+        case .mapping: "the writes of \(member) to a mapped file were not affected"
+        case .earlyAIOError:
+            "\(member) got ENOSPC from io_submit, and not in the completion of its AIO request"
+        case .repeatedSync:
+            "\(member) synced a file again after a failed sync, which saved data that Linux may drop"
+        }
     }
 }

@@ -35,8 +35,11 @@ struct ClockPatch {
     private let process: TracedProcess
     private let layout: Layout
     private let vdso: Int
+    private let owner: UInt64
 
-    init(in process: TracedProcess) throws {
+    /// `owner` is the number of a member's clock, which treats the patch of another as absent.
+    init(in process: TracedProcess, owner: UInt64) throws {
+        self.owner = owner
         self.process = process
         self.layout = try Self.layout.get()
         self.vdso = try VDSO.address(in: process)
@@ -53,9 +56,10 @@ struct ClockPatch {
             self.code.lowerBound..<self.code.upperBound + Self.stateBytes
         )
         guard bytes.starts(with: self.layout.code) else { return nil }
-        return bytes.withUnsafeBytes {
+        let state = bytes.withUnsafeBytes {
             $0.loadUnaligned(fromByteOffset: self.code.count, as: tern_clock_state.self)
         }
+        return state.owner == self.owner ? state : nil
     }
 
     /// The distance of the process's clock from the true time, in nanoseconds; nil if it has no patch.
@@ -69,7 +73,8 @@ struct ClockPatch {
         let state = tern_clock_state(
             pass: UInt32(TERN_CLOCK_PASS),
             current: 0,
-            offsets: (offset, 0)
+            offsets: (offset, 0),
+            owner: self.owner
         )
         try self.process.write(
             self.layout.code + withUnsafeBytes(of: state) { Data($0) },
