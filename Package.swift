@@ -526,7 +526,7 @@ let package = Package(
             "Lab/Core/VerdictsTests",
             [
                 "Assessments", "Basics", "Checkers", "ClusterModel", "Faults", "Histories",
-                "LabEvents", "Timelines", "Verdicts",
+                "LabEvents", "Results", "Timelines", "Verdicts",
             ],
             exclude: ["declared-exits.jsonl", "own-workload.jsonl", "wording.txt"]
         ),

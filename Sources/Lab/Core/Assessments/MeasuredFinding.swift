@@ -60,7 +60,7 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
         all += Self.apiFailures(course) + Self.serviceLeaders(course)
         // The faults of a cluster that the lab only observes are unknown.
-        if course.availability == nil { all += Self.elections(course) + Self.outages(course) }
+        if course.availability == nil { all += Self.elections(course) + Self.outages(judgement) }
         return all + assessment.roundTrips.compactMap(Self.deviation)
     }
 
@@ -230,30 +230,30 @@ package struct MeasuredFinding: Sendable, Hashable {
         return all
     }
 
-    private static func outages(_ course: RunCourse) -> [Self] {
+    private static func outages(_ judgement: Judgement) -> [Self] {
+        let (course, resolution) = (judgement.course, judgement.writeResolution)
         var all: [Self] = []
         let unexplained = course.writes.outages.filter { $0.fault == nil }
-        if let longest = unexplained.max(by: { $0.gap < $1.gap }) {
-            let late = unexplained.count { 10 * course.harnessDelay(in: $0.time) > $0.length }
+        if let longest = unexplained.widest {
+            let late = unexplained.count {
+                10 * course.harnessDelay(in: $0.time) > $0.counted.length
+            }
             let doubt =
                 late == 0
                 ? ""
                 : " This machine was busy: the lab itself was late during \(unexplained.count == 1 ? "it" : "\(late) of them")."
             let text =
                 "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began while no step on the cluster was active or recovering."
-                + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(longest.gapText)."
+                + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(resolution.duration(of: longest.wholeBounds))."
             let sentences = text + course.otherSteps(during: longest) + doubt
             all.append(Self(.outagesWithoutFault, sentences))
         }
         let outages = course.writes.outages
-        if course.faults.count > 1, let longest = outages.longest, longest.length > 0,
+        if course.faults.count > 1, let longest = outages.longest, !longest.counted.isEmpty,
             let fault = longest.fault
         {
             let scope = outages.contains { $0.withoutQuorum > 0 } ? " with an intact quorum" : ""
-            let length =
-                longest.isClosed
-                ? longest.resolution.text(of: longest.length)
-                : longest.resolution.text(over: longest.length)
+            let length = resolution.duration(of: longest.bounds)
             let text =
                 "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
             all.append(Self(.longestOutage, text + course.otherSteps(during: longest)))

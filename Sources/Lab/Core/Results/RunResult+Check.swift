@@ -12,6 +12,8 @@ extension RunResult {
         package var isApplicable = true
         package var expected = ""
         package var observed = ""
+        /// The same for programs, such as `3` in place of a phrase with that number.
+        package var value = ""
         /// The counts of what it examined, such as `38 watches, 9,114 events`.
         package var evidence = ""
         /// Its claim with the evidence, or else the reason why it makes none with the figures.

@@ -23,6 +23,7 @@ package struct RunResult: Sendable {
     package var restores: String?
     /// In order of time.
     package var faults: [ProbedFault] = []
+    package var times = RunTimes()
 
     package init(status: RunStatus, headline: String) {
         self.status = status

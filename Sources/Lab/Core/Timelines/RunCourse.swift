@@ -18,22 +18,20 @@ package struct RunCourse: Sendable {
     package let writes: Acknowledgements
     /// When linearizable reads were answered.
     package let reads: Acknowledgements
-    /// That of the first service, to which limits apply.
+    /// That of the first service.
     package let leader: LeaderTimeline
-    /// Those of the further services with roles, in order of name.
-    package let serviceLeaders: [(service: String, leader: LeaderTimeline)]
+    package let firstService: ServiceLeader
+    /// The further services in which a member claimed to lead, in order of name.
+    package let furtherServices: [ServiceLeader]
     /// The row of each fault, in the order of `faults`.
     package private(set) var outages: [FaultOutage] = []
     /// The recoveries of the steps that disturbed the cluster and ended during the load.
     package private(set) var recoveries: [Recovery] = []
-    /// The times in which there may have been no leader, ascending; limits apply to these.
-    package let possibleVacancies: [Election]
-    /// Those of them in which the leader is known to have been lost.
+    /// The times in which the first service is known to have lost its leader, ascending.
     package let vacancies: [Election]
-    /// Those of them after which the old leader did not simply return.
-    package let elections: [Election]
-    /// The greatest error of an election's length apart from unknown time, in nanoseconds.
-    package let electionResolution: Int64
+    package var possibleVacancies: [Election] { self.firstService.possibleVacancies }
+    package var elections: [Election] { self.firstService.elections }
+    package var electionResolution: Int64 { self.firstService.resolution }
     package let startLimits: [StartLimit]
     package let exits: [UnplannedExit]
     /// Those of the whole load.
@@ -134,7 +132,7 @@ package struct RunCourse: Sendable {
         rows.assign(&reads)
         rows.assign(&leader, states)
         let claims = LeaderClaims(in: history, timeline, faults: faults, until: duration)
-        self.serviceLeaders = ServiceClaims.all(
+        self.furtherServices = ServiceClaims.all(
             of: claims,
             in: history,
             timeline,
@@ -150,8 +148,19 @@ package struct RunCourse: Sendable {
                 until: duration
             )
             rows.assign(&leader, states)
-            return (service.name, leader)
+            return ServiceLeader(
+                service.name,
+                vacancies: leader.vacancies,
+                resolution: RoleClaims.resolution
+            )
         }
+        self.firstService = ServiceLeader(
+            Self.firstServiceName(in: history, timeline, claims),
+            isFirst: true,
+            isObserved: timeline.leaders.contains { !$0.member.isEmpty },
+            vacancies: leader.vacancies,
+            resolution: type(of: evidence).resolution
+        )
 
         let index = RequestIndex(requests)
         self.history = history
@@ -166,11 +175,7 @@ package struct RunCourse: Sendable {
         self.writes = writes
         self.reads = reads
         self.leader = leader
-        // Without an election, a time below the resolution is no evidence that the leader was lost.
-        self.possibleVacancies = leader.vacancies.filter { !$0.isSameTerm || $0.length > $0.error }
-        self.vacancies = self.possibleVacancies.filter { !$0.isInDoubt }
-        self.elections = leader.vacancies.filter { !$0.isSameTerm }
-        self.electionResolution = type(of: evidence).resolution
+        self.vacancies = self.firstService.possibleVacancies.filter { !$0.isInDoubt }
         self.startLimits = StartLimit.all(in: history, timeline, faults: faults)
         self.exits = UnplannedExit.all(in: history, faults: faults)
         self.delayedResponses = history.delayedResponses
@@ -191,9 +196,8 @@ package struct RunCourse: Sendable {
         self.outages = faults.indices.map {
             table.row(of: $0, recovery: recoveries[$0], catchUp: catchUpTimes[$0])
         }
-        self.recoveries = self.outages.filter {
-            $0.recoveryBounds != nil && !faults[$0.fault].touches(program.instances)
-        }.compactMap { recoveries[$0.fault] }
+        self.recoveries = self.outages.filter { !faults[$0.fault].touches(program.instances) }
+            .compactMap(\.recovery).filter(\.isInLoad)
     }
 
     package func acknowledgements(of operations: OperationClass) -> Acknowledgements {
@@ -247,6 +251,16 @@ package struct RunCourse: Sendable {
             delay.isOfGenerator ? .generator : .harnessDelay,
             delay.sentence(on: self.clock)
         )
+    }
+
+    private static func firstServiceName(
+        in history: History,
+        _ timeline: RunTimeline,
+        _ claims: LeaderClaims
+    ) -> String {
+        let voters = timeline.voters.flatMap(\.members)
+        return claims.all.first { voters.contains($0.member) }?.service
+            ?? voters.first.flatMap(MemberServices(in: history).service) ?? ""
     }
 
     private static func duration(_ history: History) -> Int64 {

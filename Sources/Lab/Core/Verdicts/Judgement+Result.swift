@@ -27,6 +27,7 @@ extension Judgement {
         result.caveats = self.caveats.map(\.sentence)
         result.restores = self.restores.isEmpty ? nil : self.restores.summary
         result.faults = self.course.faults.map(Self.probes)
+        result.times = RunTimes(of: self)
         return result
     }
 

@@ -4,6 +4,7 @@ import Checkers
 import Faults
 import Histories
 import LabEvents
+import Results
 import Timelines
 import Verdicts
 
@@ -20,20 +21,20 @@ enum VerdictJSON {
             ("verdict", .string(report.status.rawValue)),
             ("exitCode", .integer(Int64(report.status.exitCode))),
             ("sentence", .string(report.sentence)),
-            ("remarks", .strings(report.judgement.remarks)),
+            ("remarks", .strings(report.result.remarks.map(\.text))),
             ("caveats", .array(report.judgement.caveats.map(Self.caveat))),
             ("reproduce", .string(report.details.rerunCommand)),
             ("run", Self.run(report)),
             ("operations", Self.operations(report.counts)),
             ("latency", Self.latency(report.latency)),
-            ("expectations", .array(report.expectations.map(Self.expectation))),
+            ("expectations", .array(report.result.checks.map(Self.expectation))),
             ("violations", .array(report.outcome.violations.map { Self.finding($0, report) })),
             ("explanations", .array(report.judgement.explanations.map(Self.explanation))),
             ("leaderOverlaps", .array(report.judgement.course.claims.overlaps.map(Self.overlap))),
-            ("undecided", .strings(report.judgement.doubts)),
+            ("undecided", .strings(report.doubts)),
             (
                 "undecidedReasons",
-                .strings(report.judgement.undecided.map(\.reason.rawValue).distinct)
+                .strings(report.result.doubts.map(\.reason.rawValue).distinct)
             ),
             ("faults", .array(report.outages.map { Self.fault($0, report) })),
             (
@@ -53,7 +54,7 @@ enum VerdictJSON {
         ]
         let endpoint = EndpointWords(report: report).map { [("endpoint", $0.json)] } ?? []
         return JSONText.object(
-            fields + Self.figures(of: report.judgement.course) + Self.program(report)
+            fields + Self.figures(of: report) + Self.program(report)
                 + Self.assessment(report.assessment) + endpoint
         ).indented()
     }
@@ -123,17 +124,19 @@ enum VerdictJSON {
         ])
     }
 
-    static func expectation(_ expectation: ExpectationResult) -> JSONText {
-        .object([
-            ("name", .string(expectation.name.description)),
-            ("expected", .string(expectation.expected.description)),
-            ("observed", .string(expectation.observed.description)),
-            ("status", .string(expectation.status.rawValue)),
-            ("sentence", .string(expectation.sentence)),
-            ("detail", .string(expectation.detail)),
-            ("evidence", .string(expectation.evidence)),
-            ("isApplicable", .boolean(expectation.isApplicable)),
-        ])
+    static func expectation(_ check: RunResult.Check) -> JSONText {
+        let service: [(String, JSONText)] = check.service.map { [("service", .string($0))] } ?? []
+        let fields: [(String, JSONText)] = [
+            ("name", .string(check.name)),
+            ("expected", .string(check.expected)),
+            ("observed", .string(check.value)),
+            ("status", .string(check.status.rawValue)),
+            ("sentence", .string(check.statement)),
+            ("detail", .string(check.detail)),
+            ("evidence", .string(check.evidence)),
+            ("isApplicable", .boolean(check.isApplicable)),
+        ]
+        return .object(fields + service)
     }
 
     private static func finding(_ finding: Violation, _ report: RunReport) -> JSONText {
@@ -173,10 +176,7 @@ enum VerdictJSON {
 
     private static func fault(_ outage: FaultOutage, _ report: RunReport) -> JSONText {
         let fault = report.faults[outage.fault]
-        let isCutShort = outage.areOutagesCutShort
-        let notMeasurable =
-            (outage.isElectionCutShort ? ["timeToNewLeader"] : [])
-            + (isCutShort ? ["writeOutage", "readOutage"] : [])
+        let (step, times) = (report.times.steps[outage.fault], TimesJSON(times: report.times))
         var fields: [(String, JSONText)] = [
             ("id", .integer(fault.id)),
             ("fault", .string(fault.fault.description)),
@@ -185,13 +185,11 @@ enum VerdictJSON {
             ("effective", Self.span(fault.effectiveStart, fault.effectiveEnd)),
             ("outcome", .string(fault.outcome.rawValue)),
             ("tookEffect", .boolean(fault.tookEffect)),
-            ("leadership", Self.leadership(outage, report.judgement.course)),
-            ("writeOutage", Self.gap(isCutShort ? nil : outage.writeOutage)),
-            ("readOutage", Self.gap(isCutShort ? nil : outage.readOutage)),
-            ("recovery", .optional(outage.recovery)),
-            ("recoveryBounds", outage.recoveryBounds.map(Self.bounds) ?? .null),
+            ("leadership", .object(Self.leaders(in: outage) + times.leadership(of: step))),
+        ]
+        fields += times.fields(of: step)
+        fields += [
             ("otherFaults", .array(outage.otherFaults.map { .integer(report.faults[$0].id) })),
-            ("catchUp", .optional(outage.catchUp)),
             ("termsBurnt", .optional(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
             ("failedRequests", Self.failures(outage.failedRequests)),
@@ -203,35 +201,8 @@ enum VerdictJSON {
         if hasFailures, outage.sharesFailures {
             fields.append(("sharesFailedRequests", .boolean(true)))
         }
-        if !isCutShort { fields += Self.overlaps(of: outage, report.judgement.course) }
         fields += Self.event(report.assessment.events[outage.fault])
-        let times = [
-            (FaultMeasure.newLeader, outage.isElectionCutShort ? nil : outage.vacancy?.time),
-            (.writeOutage, isCutShort ? nil : outage.writeOutage?.time),
-        ]
-        let delays = times.compactMap { measure, time -> (String, JSONText)? in
-            let delay = time.map(report.judgement.course.harnessDelay) ?? 0
-            return delay > 0 ? (measure.rawValue, .integer(delay)) : nil
-        }
-        if !delays.isEmpty { fields.append(("harnessDelays", .object(delays))) }
-        return .object(
-            fields + (notMeasurable.isEmpty ? [] : [("notMeasurable", .strings(notMeasurable))])
-        )
-    }
-
-    /// The fields of a fault whose outages overlap other steps.
-    private static func overlaps(of row: FaultOutage, _ course: RunCourse) -> [(String, JSONText)] {
-        func ids(_ outage: Outage?) -> JSONText? {
-            guard let others = outage?.otherFaults, !others.isEmpty else { return nil }
-            return .array(others.map { .integer(course.faults[$0].id) })
-        }
-        let fields = [
-            ("otherFaultsInWriteOutage", ids(row.writeOutage)),
-            ("otherFaultsInReadOutage", ids(row.readOutage)),
-            ("overlappingWriteOutage", row.overlappingWriteOutage.map(Self.gap)),
-            ("overlappingReadOutage", row.overlappingReadOutage.map(Self.gap)),
-        ]
-        return fields.compactMap { name, value in value.map { (name, $0) } }
+        return .object(fields + times.qualifications(of: step))
     }
 
     static func restore(_ outcome: RestoreOutcome, _ history: History) -> JSONText {
@@ -273,42 +244,22 @@ enum VerdictJSON {
         .object([("from", .optional(start)), ("to", .optional(end))])
     }
 
-    private static func leadership(_ outage: FaultOutage, _ course: RunCourse) -> JSONText {
-        let range = outage.isElectionCutShort ? [] : Self.range(of: outage.vacancy)
-        return .object(Self.leaderFields(outage, course) + range)
-    }
-
-    private static func leaderFields(
-        _ outage: FaultOutage,
-        _ course: RunCourse
-    ) -> [(String, JSONText)] {
+    /// The fields of `leadership` that are no times.
+    private static func leaders(in outage: FaultOutage) -> [(String, JSONText)] {
+        func fields(isChanged: Bool, leader: String?) -> [(String, JSONText)] {
+            [
+                ("leaderHit", .boolean(outage.hasHitLeader)), ("changed", .boolean(isChanged)),
+                ("leader", leader.map { .string($0) } ?? .null),
+            ]
+        }
         switch outage.leadership {
-        case .notHit: [("leaderHit", .boolean(false))]
+        case .notHit: return [("leaderHit", .boolean(false))]
+        case .lost: return fields(isChanged: true, leader: nil)
+        case .changed(let member, _): return fields(isChanged: true, leader: member)
         case .kept(let member):
-            [
-                ("leaderHit", .boolean(true)), ("changed", .boolean(outage.sharedElection != nil)),
-                (
-                    "leader",
-                    (outage.sharedElection.map(\.newLeader) ?? member).map { .string($0) } ?? .null
-                ),
-                ("timeWithoutLeader", .optional(outage.vacancy?.length)),
-            ]
-        case .lost(let after):
-            [
-                ("leaderHit", .boolean(outage.hasHitLeader)), ("changed", .boolean(true)),
-                ("leader", .null),
-                ("timeWithoutLeader", outage.isElectionCutShort ? .null : .integer(after)),
-            ]
-        case .changed(let after, let member, let term):
-            [
-                ("leaderHit", .boolean(outage.hasHitLeader)), ("changed", .boolean(true)),
-                ("leader", .string(member)),
-                ("term", .optional(course.timeline.terms.termOrNumber(term))),
-                ("timeToNewLeader", outage.isElectionCutShort ? .null : .integer(after)),
-                ("lostAt", .optional(outage.vacancy?.time.lowerBound)),
-                ("timeToFirstWrite", .optional(course.timeToFirst(.write, after: outage))),
-                ("timeToFirstRead", .optional(course.timeToFirst(.read, after: outage))),
-            ]
+            let shared = outage.sharedElection
+            return fields(isChanged: shared != nil, leader: shared.map(\.newLeader) ?? member)
+                + (outage.vacancy == nil ? [("timeWithoutLeader", .null)] : [])
         }
     }
 

@@ -72,10 +72,10 @@ private struct Run {
     }
 
     /// What became of the leader under each fault.
-    var results: [FaultOutage.Leadership] { self.course.outages.map(\.leadership) }
+    var results: [TimedLeadership] { self.course.outages.map(\.timedLeadership) }
 }
 
-extension FaultOutage.Leadership {
+extension TimedLeadership {
     fileprivate static func elected(_ member: String, _ term: Int64, after time: Int64) -> Self {
         .changed(after: time * Run.millisecond, member: member, term: term)
     }
@@ -92,7 +92,7 @@ extension FaultOutage.Leadership {
         run.hit(.pause(.leader), 5_000..<9_000, member: "n2")
         run.leads("n3", 4, at: 6_200)
         #expect(
-            run.course.outages[0].leadership
+            run.course.outages[0].timedLeadership
                 == .changed(after: 1_200 * Run.millisecond, member: "n3", term: 4)
         )
     }

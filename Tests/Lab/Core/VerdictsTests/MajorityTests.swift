@@ -87,14 +87,14 @@ private struct Kills {
 @Suite struct MajorityTests {
     @Test func `a fault that had to wait for a leader has hit that one`() {
         let outage = Kills(3, waits: true).judgement.course.outages[1]
-        #expect(outage.leadership == .changed(after: Kills.second / 5, member: "n3", term: 4))
+        #expect(outage.timedLeadership == .changed(after: Kills.second / 5, member: "n3", term: 4))
     }
 
     @Test func `a store is not blamed for having no leader while a majority is down`() {
         let judgement = Kills(3).judgement
         #expect(judgement.status == .holds, "\(judgement.sentence) \(judgement.evidence)")
         #expect(judgement.course.majority.gaps.map(\.lowerBound) == [3 * Kills.second])
-        #expect(judgement.course.outages.last?.leadership == .lost(after: 0))
+        #expect(judgement.course.outages.last?.timedLeadership == .lost(after: 0))
         let longest = judgement.course.outages.compactMap { $0.writeOutage?.length }.max()
         #expect(longest.map { $0 < Kills.second / 2 } == true)
     }

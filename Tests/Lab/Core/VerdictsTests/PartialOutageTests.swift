@@ -65,7 +65,10 @@ import Verdicts
         #expect(self.results(of: alone) == [.inconclusive, .inconclusive, .holds])
         let afterAll = self.course(failing: ["a": 2_000..<5_500, "b": 2_000..<3_000])
         #expect(self.results(of: afterAll) == [.violated, .inconclusive, .holds])
-        #expect(afterAll.writes.outages.map { $0.partialLength / (100 * Self.millisecond) } == [24])
+        #expect(
+            afterAll.writes.outages.map { $0.length(because: .someKeys) / (100 * Self.millisecond) }
+                == [24]
+        )
     }
 
     @Test func `a key that hangs is not served by the answers between its timeouts`() {
@@ -92,7 +95,7 @@ import Verdicts
     @Test func `the outage of all keys is known`() {
         let course = self.course(failing: ["a": 2_000..<5_200, "b": 2_000..<5_000])
         #expect(self.results(of: course) == [.violated, .violated, .holds])
-        #expect(course.writes.outages.map(\.lowerEnd) == [nil])
+        #expect(course.writes.outages.map(\.unknown) == [[]])
     }
 
     @Test func `the failures of one member are no outage`() {

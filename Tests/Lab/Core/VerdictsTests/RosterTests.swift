@@ -198,7 +198,9 @@ extension Range<Int64> {
         let course = self.run.course
         #expect(course.timeline.leaders.filter { !$0.member.isEmpty }.map(\.term) == [5, 2, 3])
         let time = 400 * Run.millisecond
-        #expect(course.outages.map(\.leadership) == [.changed(after: time, member: "n2", term: 3)])
+        #expect(
+            course.outages.map(\.timedLeadership) == [.changed(after: time, member: "n2", term: 3)]
+        )
         #expect(course.outages.map(\.termsBurnt) == [1])
     }
 }
@@ -479,7 +481,7 @@ extension Range<Int64> {
         _ member: String,
         _ term: Int64,
         after time: Int64
-    ) -> FaultOutage.Leadership {
+    ) -> TimedLeadership {
         .changed(after: time * Run.millisecond, member: member, term: term)
     }
 
@@ -558,7 +560,9 @@ extension Range<Int64> {
         )
         self.run.leads("n3", 7, at: 5_700)
         self.run.caughtUp("n2", at: 6_200)
-        #expect(self.run.course.outages.map(\.leadership) == [self.elected("n3", 7, after: 700)])
+        #expect(
+            self.run.course.outages.map(\.timedLeadership) == [self.elected("n3", 7, after: 700)]
+        )
         #expect(self.run.catchUps == [900])
     }
 
@@ -567,13 +571,13 @@ extension Range<Int64> {
         self.run.fault("move-leader n3", ["n3"], 3_000..<3_100)
         self.run.leads("n3", 6, at: 3_030)
         let expected = [.kept(member: "n1"), self.elected("n3", 6, after: 30)]
-        #expect(self.run.course.outages.map(\.leadership) == expected)
+        #expect(self.run.course.outages.map(\.timedLeadership) == expected)
     }
 
     @Test mutating func `a removed member is not awaited for the recovery`() {
         self.run.fault("remove n3", ["n3"], 3_000..<3_500)
         self.run.roster(["n1", "n2"], at: 3_100)
         self.run.write(except: 0..<0)
-        #expect(self.run.course.outages.map(\.recovery) == [0])
+        #expect(self.run.course.outages.map(\.recoveryTime) == [0])
     }
 }

@@ -1,5 +1,6 @@
+import Basics
+import Histories
 import Testing
-import Timelines
 
 @Suite struct TimeResolutionTests {
     private func resolution(_ milliseconds: Int64) -> TimeResolution {
@@ -15,20 +16,52 @@ import Timelines
         #expect(self.resolution(resolution).text(of: time * 1_000_000) == text)
     }
 
-    @Test(arguments: [
-        (9_140, 9_150, false), (9_160, 9_150, false), (9_140, 9_200, true), (9_240, 9_150, true),
-        (20, 50, false), (60, 50, false),
-    ])
-    func `no rounding may cross a limit`(time: Int64, limit: Int64, isSafe: Bool) {
-        #expect(
-            self.resolution(100).keeps(time * 1_000_000, onItsSideOf: limit * 1_000_000) == isSafe
-        )
+    @Test(
+        arguments: [
+            (1_310, 1_440, "1.4 s"), (1_090, 2_010, "1.0 s to 2.1 s"), (40, 2_010, "up to 2.1 s"),
+            (0, 160, "up to 0.2 s"), (0, 60, "under 0.1 s"), (1_990, nil, "over 1.9 s"),
+            (50, nil, "over 50 ms"), (0, nil, "unknown"),
+        ] as [(Int64, Int64?, String)]
+    )
+    func `only narrow bounds are one number`(least: Int64, most: Int64?, text: String) {
+        let bounds = Bounds(least: least * 1_000_000, most: most.map { $0 * 1_000_000 })
+        #expect(self.resolution(100).text(of: bounds) == text)
     }
 
-    @Test func `bounds are rounded outwards`() {
-        let resolution = self.resolution(100)
-        #expect(resolution.text(from: 1_090_000_000, to: 2_010_000_000) == "1.0 s to 2.1 s")
-        #expect(resolution.text(from: 40_000_000, to: 2_010_000_000) == "up to 2.1 s")
-        #expect(resolution.text(over: 1_990_000_000) == "over 1.9 s")
+    @Test(
+        arguments: [
+            (1_400, "1.3 s to 1.5 s"), (1_440, "1.4 s"), (1_305, "1.4 s"), (1_450, "1.4 s"),
+        ] as [(Int64, String)]
+    )
+    func `bounds around a limit are a range`(limit: Int64, text: String) {
+        let resolution = self.resolution(100).limited(by: [limit * 1_000_000])
+        #expect(resolution.text(of: Bounds(least: 1_310_000_000, most: 1_440_000_000)) == text)
+    }
+
+    @Test func `a text has the same result under a limit as its bounds`() throws {
+        var random = SeededRandom(seed: 1)
+        for _ in 0..<5_000 {
+            let least = Int64(random.below(3) == 0 ? 0 : random.below(1_500_000_000))
+            let most = random.below(5) == 0 ? nil : least + Int64(random.below(400_000_000))
+            let bounds = Bounds(least: least, most: most)
+            let limit = Int64(random.below(1_500)) * 1_000_000
+            let text = self.resolution([2, 20, 100, 300][random.below(4)]).limited(by: [limit])
+                .text(of: bounds)
+            let read = try Self.bounds(in: text)
+            #expect(read.status(under: limit) == bounds.status(under: limit), "\(text), \(limit)")
+            guard read.least != read.most else { continue }
+            #expect(read.least <= least && read.most ?? .max >= most ?? .max, "\(text), \(bounds)")
+        }
+    }
+
+    private static func bounds(in text: String) throws -> Bounds {
+        let sizes: [Substring: Double] = ["s": 1e9, "ms": 1e6, "µs": 1e3, "ns": 1]
+        let times = try text.matches(of: /([0-9.]+) (\w+)/).map { match in
+            let (number, size) = (try #require(Double(match.1)), try #require(sizes[match.2]))
+            return Int64((number * size).rounded())
+        }
+        if text.hasPrefix("over") { return Bounds(least: times[0], most: nil) }
+        let hasLeast = text.first?.isNumber ?? false
+        return Bounds(least: hasLeast ? times[0] : 0, most: times.last)
     }
 }

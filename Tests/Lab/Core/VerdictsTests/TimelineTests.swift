@@ -229,7 +229,7 @@ import Verdicts
             )
             run.history.events.append(claim.event(at: claim.until))
         }
-        let elections = run.course.serviceLeaders.flatMap(\.leader.vacancies)
+        let elections = run.course.furtherServices.flatMap(\.elections)
         #expect(elections.map(\.newLeader) == ["c2"] && elections.map(\.fault) == [0])
         #expect(elections.map(\.bounds.least) == [2_000 * Self.millisecond])
         #expect(elections.map(\.bounds.most) == [2_200 * Self.millisecond])

@@ -289,7 +289,7 @@ import Verdicts
         try run.fault("isolate n3", ["n3>n1", "n1>n3", "n3>n2", "n2>n3"], 2_000..<6_000)
         run.event("endpoint", [("apiserver", "api3"), ("state", "down")], at: 4_000)
         run.event("endpoint", [("apiserver", "api3"), ("state", "up")], at: 13_000)
-        #expect(run.course.outages.map(\.recovery) == [7_000 * Self.millisecond])
+        #expect(run.course.outages.map(\.recoveryTime) == [7_000 * Self.millisecond])
     }
 
     @Test func `a restart has the failed requests until writes resume`() throws {
@@ -443,7 +443,7 @@ import Verdicts
     @Test func `a recovery that a starting client reports has no time`() throws {
         var run = self.system(failing: 2_000..<3_900, silent: 4_000..<8_000)
         try run.fault("pause n1", ["n1"], 2_000..<3_500)
-        #expect(run.course.outages[0].recovery != nil)
+        #expect(run.course.outages[0].recoveryTime != nil)
         let calls = (3_900 * Self.millisecond)..<(4_000 * Self.millisecond)
         for id in run.history.operations.indices
         where calls.contains(run.history.operations[id].call) {
@@ -452,7 +452,7 @@ import Verdicts
                 ClientStartEvent(operation: id).event(at: 6_999 * Self.millisecond)
             )
         }
-        #expect(run.course.outages[0].recovery == nil)
+        #expect(run.course.outages[0].recoveryTime == nil)
     }
 
     @Test(arguments: [(0..<0, false), (2_000..<3_900, true)] as [(Range<Int64>, Bool)])
@@ -470,7 +470,7 @@ import Verdicts
         )
         record.outcome = .ineffective
         run.history.events += record.events
-        #expect((run.course.outages[0].recovery != nil) == hasRecovery)
+        #expect((run.course.outages[0].recoveryTime != nil) == hasRecovery)
     }
 
     @Test(arguments: [(true, "n1", 0), (false, "n1", 2), (true, "n3", 2)])

@@ -132,7 +132,7 @@ import Verdicts
         run.error = error
         let outages = run.report(hang: 5_000..<6_000).judgement.course.writes.outages
         let outage = try #require(outages.first)
-        #expect(outage.lowerEnd == nil)
+        #expect(outage.unknown.isEmpty)
     }
 
     @Test func `a late lab spoils all answers but that on data, and the page says so first`() throws

@@ -87,7 +87,7 @@ import Verdicts
         let course = AssessedRun(["clientTimeout": "5000000000"]).report(hang: 4_000..<9_000)
             .judgement.course
         #expect(course.failedRequests.total.text == "25.0%")
-        #expect(course.writes.outages.map(\.gap) == [5_002_000_000])
+        #expect(course.writes.outages.map(\.time.count) == [5_002_000_000])
     }
 
     @Test func `apiservers have figures of their own, and are no members`() throws {
@@ -105,7 +105,7 @@ import Verdicts
         let report = run.report(through: ["api1", "api2"], hang: 7_000..<9_000)
         #expect(report.timeline.members.map(\.name) == ["n1", "n2", "n3"])
         #expect(report.outages.map(\.lateFailedRequests?.total.text) == ["25.0%", nil])
-        #expect(report.outages[0].recovery == 0)
+        #expect(report.outages[0].recoveryTime == 0)
         #expect(
             report.findings.prefix(3) == [
                 "manager lost its lease and exited at 8.000 s.",

@@ -451,13 +451,13 @@ struct DemoRun {
             ExpectationResult(
                 name: .newLeaderWithin,
                 expected: .time(3_000_000_000),
-                observed: .time(2_180_000_000),
+                observed: .exactly(2_180_000_000),
                 status: .holds
             ),
             ExpectationResult(
                 name: .writeOutage,
                 expected: .time(5_000_000_000),
-                observed: .time(2_200_000_000),
+                observed: .exactly(2_200_000_000),
                 status: .holds
             ),
         ]

@@ -120,7 +120,7 @@ import Verdicts
         let outage = try #require(kills.first)
         let healed = try #require(course.faults[outage.fault].end)
         let expected: Int64? = time.map { $0 * 1_000_000 - healed }
-        #expect(outage.recovery == expected)
+        #expect(outage.recoveryTime == expected)
     }
 
     @Test(arguments: [false, true])
@@ -136,7 +136,7 @@ import Verdicts
             run.add(EndpointEvent(.up, of: "api3"), at: 19_700)
         }
         let course = run.report(through: ["endpoint", "api3"]).judgement.course
-        #expect(try #require(course.outages.last).recovery == nil)
+        #expect(try #require(course.outages.last).recoveryTime == nil)
     }
 
     @Test func `a load on the members has no figure for the endpoint`() throws {

@@ -23,17 +23,13 @@ import Timelines
     }
 
     @Test func `the new leader is timed from the exit of the old one`() {
-        let expected = FaultOutage.Leadership.changed(
-            after: SmallRun.nanoseconds(0.98),
-            member: "n2",
-            term: 4
-        )
-        #expect(self.outage.leadership == expected)
+        #expect(self.outage.leadership == .changed(member: "n2", term: 4))
+        #expect(self.outage.timeWithoutLeader == SmallRun.nanoseconds(0.98))
         #expect(self.outage.termsBurnt == 2)
     }
 
     @Test func `recovery waits for the member that was hit`() {
-        #expect(self.outage.recovery == SmallRun.nanoseconds(0.052))
+        #expect(self.outage.recoveryTime == SmallRun.nanoseconds(0.052))
     }
 
     @Test func `errors are those of operations called around the fault`() {
@@ -57,7 +53,7 @@ import Timelines
         let outage = try #require(Self.report(history).outages.first)
         #expect(outage.writeOutage?.time == Self.span(2, 6.2))
         #expect(outage.writeOutage?.isClosed == false)
-        #expect(outage.recovery == nil)
+        #expect(outage.recoveryTime == nil)
     }
 
     @Test func `years of silence after a fault are passed over`() throws {
@@ -83,7 +79,7 @@ import Timelines
             details: RunDetails()
         )
         let outage = try #require(report.outages.first)
-        #expect(outage.recovery == nil)
+        #expect(outage.recoveryTime == nil)
     }
 
     @Test func `final reads end no outage`() throws {
@@ -123,12 +119,8 @@ import Timelines
         history.events.removeAll { $0.name == "member" }
         let report = RunCourse(of: history, faults: [fault])
         // It is seen to be lost at 2.05 s.
-        let expected = FaultOutage.Leadership.changed(
-            after: SmallRun.nanoseconds(0.95),
-            member: "n2",
-            term: 4
-        )
-        #expect(report.outages.first?.leadership == expected)
+        #expect(report.outages.first?.leadership == .changed(member: "n2", term: 4))
+        #expect(report.outages.first?.timeWithoutLeader == SmallRun.nanoseconds(0.95))
     }
 
     @Test func `what a heal costs belongs to the fault`() throws {
@@ -152,7 +144,8 @@ import Timelines
         var history = SmallRun.history()
         history.events.removeAll { $0.name == "leader" && $0.time > SmallRun.nanoseconds(2.5) }
         let outage = try #require(Self.report(history).outages.first)
-        #expect(outage.leadership == .lost(after: SmallRun.nanoseconds(6.2 - 2.02)))
+        #expect(outage.leadership == .lost)
+        #expect(outage.timeWithoutLeader == SmallRun.nanoseconds(6.2 - 2.02))
     }
 
     @Test(arguments: [

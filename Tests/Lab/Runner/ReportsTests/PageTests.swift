@@ -125,8 +125,8 @@ import Verdicts
     @Test func `the timeline, the table and the summary say the same of an outage`() throws {
         let report = SmallRun.report()
         let outage = try #require(report.outages.first)
-        #expect(outage.writeOutage?.length == SmallRun.nanoseconds(1.055))
-        #expect(outage.readOutage?.length == SmallRun.nanoseconds(1.502))
+        #expect(outage.writeOutage?.counted.length == SmallRun.nanoseconds(1.055))
+        #expect(outage.readOutage?.counted.length == SmallRun.nanoseconds(1.502))
         let page = report.text(as: .html)
         let summary = report.text(as: .markdown)
         for (name, length) in [("writes", "1.1 s"), ("reads", "1.5 s")] {

@@ -4,8 +4,10 @@ import Foundation
 import Histories
 import LabEvents
 import Reports
-import TestSupport
+import Results
+import ResultText
 import Testing
+import TestSupport
 import Timelines
 import Verdicts
 
@@ -116,6 +118,28 @@ import Verdicts
         #expect(result(.init(limit.limit + 5, harnessDelay: 4)).status == .violated)
     }
 
+    @Test func `a set limits the elections of each service apart`() throws {
+        var set = self.set([1, 1])
+        set.limits = [try #require(PercentileLimit(name: "newLeaderWithin.p50", limit: 10))]
+        for index in 0..<2 {
+            set.runs[index].serviceSamples = [("db", [1, 1, 1]), ("b", [11])].map { name, times in
+                var samples = TimeSamples(elections: times.map { TimeSample(Int64($0)) })
+                samples.service = name
+                return samples
+            }
+        }
+        let stored = try JSONDecoder().decode(RunSet.self, from: JSONEncoder().encode(set))
+        let results = SetReport(stored).variants[0].expectations
+        #expect(results.map(\.subject) == ["db", "b"])
+        #expect(results.map(\.status) == [.holds, .violated])
+    }
+
+    @Test func `a sample of an older set gets bounds`() throws {
+        let text = #"{"length":900,"isOver":true,"harnessDelay":100,"uncertainty":50}"#
+        let sample = try JSONDecoder().decode(TimeSample.self, from: Data(text.utf8))
+        #expect(sample.bounds.least == 750 && sample.bounds.most == 900)
+    }
+
     @Test func `a set pools the outages of its runs, with or without a fault`() throws {
         var set = self.set([1, 1])
         set.limits = ["writeOutage.p90", "newLeaderWithin.p90"].compactMap {
@@ -219,7 +243,7 @@ import Verdicts
             .joined(separator: "\n")
         #expect(terminal.contains(/… with another\D*yes/), "\(terminal)")
         #expect(terminal.contains(/… counts in another\D*yes/), "\(terminal)")
-        let cells = report.outages.map { OutageWords(report: report).gap(in: .write, of: $0) }
+        let cells = report.times.steps.map { report.timeWords.gap(in: .write, of: $0) }
         #expect(cells.map(\.first) == ["3.0 s to 5.1 s", "2.0 s to 3.1 s"])
         #expect(cells.map(\.last) == ["with another fault", "counts in another row"])
         let markdown = report.text(as: .markdown)
@@ -261,8 +285,8 @@ import Verdicts
             try run.fault("slow-cpu n1 50%", on: ["n1"], 2_010..<10_000)
         }
         let report = run.report(hang: 2_000..<7_000, secondHang: 8_900..<9_900)
-        let row = report.outages[isOwn ? 1 : 0]
-        #expect(OutageWords(report: report).gap(in: .write, of: row) == ["1.0 s", note])
+        let row = report.times.steps[isOwn ? 1 : 0]
+        #expect(report.timeWords.gap(in: .write, of: row) == ["1.0 s", note])
         let terminal = report.terminalSections(isDetailed: true).flatMap(\.terminalLines)
         #expect(terminal.contains { $0.contains(/… longest during it +5.0 s/) }, "\(terminal)")
         #expect(!report.text(as: .markdown).contains("longest of 2"))

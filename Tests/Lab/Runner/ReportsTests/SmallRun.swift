@@ -236,7 +236,7 @@ enum SmallRun {
             ExpectationResult(
                 name: .writeOutage,
                 expected: .time(3_000_000_000),
-                observed: .time(1_150_000_000),
+                observed: .exactly(1_150_000_000),
                 status: .holds
             ),
         ]

@@ -81,7 +81,7 @@ import Verdicts
         let outage = try #require(course.writes.longestOutage(during: 0..<course.duration))
         #expect(course.majority.gaps.count == 1)
         #expect(course.writes.outages.contains { $0.withoutQuorum > 3_000_000_000 })
-        #expect(outage.length < 3_000_000_000)
+        #expect(outage.counted.length < 3_000_000_000)
         #expect(course.timeline.leaders.allSatisfy { course.timeline.terms[$0.term] == nil })
     }
 

@@ -76,7 +76,7 @@ import Timelines
         let slack = 500 * Self.millisecond + (course.delay?.length ?? 0)
         var elections = 0
         for outage in course.outages {
-            guard case .changed(_, let member, let term) = outage.leadership,
+            guard case .changed(let member, let term) = outage.leadership,
                 let vacancy = outage.vacancy?.time
             else { continue }
             elections += 1
@@ -108,8 +108,11 @@ import Timelines
         let output: Comment = "\(result.output)\(result.errors)"
         #expect(try Self.isViolated(result.status, shell.history()) && shell.hasRecovered(), output)
         let course = RunCourse(of: try shell.history())
-        #expect(course.vacancies.contains { $0.length > 1_500 * Self.millisecond }, output)
-        #expect(course.writes.outages.contains { $0.length > 1_500 * Self.millisecond }, output)
+        #expect(course.vacancies.contains { $0.counted.length > 1_500 * Self.millisecond }, output)
+        #expect(
+            course.writes.outages.contains { $0.counted.length > 1_500 * Self.millisecond },
+            output
+        )
         withExtendedLifetime(shell) {}
     }
 }

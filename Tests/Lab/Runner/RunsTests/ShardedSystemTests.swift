@@ -68,6 +68,9 @@ import Testing
     @Test(arguments: [
         ("schedule: [{at: 1s, fault: kill @leader}]", "has several leaders; name a member"),
         ("expectations: {newLeaderWithin: 1s}", "and one leader"),
+        ("expectations: {services: [db]}", "names db, which needs the key role, and one leader"),
+        ("expectations: {services: [other]}", "names other, which needs the key role"),
+        ("expectations: {services: [third]}", "the services of shards are db, other"),
         ("flags: {'third:a': 1}", "names the service third"),
     ])
     func `what needs one leader or another service is refused`(

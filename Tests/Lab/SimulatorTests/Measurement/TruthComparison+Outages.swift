@@ -28,9 +28,9 @@ extension TruthComparison {
                 self.differences.append("invented \(name): the gaps are \(real.map(\.text))")
                 continue
             }
-            let error = outage.length - self.quorum.within(real[0]).length
+            let error = outage.counted.length - self.quorum.within(real[0]).length
             tally.outageErrors.append(error)
-            let (length, bounds) = (outage.length - error, outage.timeline.bounds)
+            let (length, bounds) = (outage.counted.length - error, outage.timeline.bounds)
             if length < bounds.least || outage.isClosed && length > bounds.most ?? .max {
                 self.differences.append("inexact \(name): really \(real[0].text)")
             }
@@ -98,7 +98,9 @@ extension TruthComparison {
         for (start, end) in zip(commits, commits.dropFirst()) where end - start > tolerance {
             let outages = found.outages.overlapping(start..<end)
             let real = self.quorum.within(start..<end)
-            if outages.count > 1, real.length - (outages.map(\.length).max() ?? 0) > tolerance {
+            if outages.count > 1,
+                real.length - (outages.map(\.counted.length).max() ?? 0) > tolerance
+            {
                 tally.dividedOutages += 1
             }
             if real.without(Periods(outages.map(\.time))).longest > tolerance {

@@ -30,12 +30,13 @@ extension TruthComparison {
             let fault = self.course.faults[row.fault]
             guard let heal = Heal(of: fault) else { continue }
             let name = "recovery from \(fault.title) at \(heal.time.milliseconds)"
-            guard let recovery = row.recovery else {
+            guard let measured = row.recovery, measured.isMeasured else {
                 if self.isRecoveryVisible(after: heal, of: fault) {
                     self.differences.append("missed \(name)")
                 }
                 continue
             }
+            let recovery = measured.time.length
             tally.recoveries += 1
             let least = self.earliestRecovery(after: heal, writeGaps: gaps) - heal.time
             let most =

@@ -51,8 +51,9 @@ extension TruthComparison {
         for vacancy in vacancies {
             let real = Periods(self.possiblyLeaderless.all.filter(vacancy.time.overlaps))
             let least = vacancy.bounds.least
-            if vacancy.isExact, real.without(self.surelyLeaderless).all.isEmpty {
-                tally.vacancyErrors.append(vacancy.length - real.longest)
+            let isExact = vacancy.unknown.length <= vacancy.error
+            if isExact, real.without(self.surelyLeaderless).all.isEmpty {
+                tally.vacancyErrors.append(vacancy.counted.length - real.longest)
             }
             if least > real.longest {
                 self.differences.append(
@@ -62,7 +63,7 @@ extension TruthComparison {
         }
         for real in self.surelyLeaderless.all {
             let found = vacancies.overlapping(real)
-            let most = found.map(\.length).max() ?? 0
+            let most = found.map(\.counted.length).max() ?? 0
             if real.length > most + resolution {
                 self.differences.append("vacancy \(real.text), but found \(found.map(\.time.text))")
             }

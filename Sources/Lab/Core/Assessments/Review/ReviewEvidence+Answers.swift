@@ -105,7 +105,8 @@ extension ReviewEvidence {
         let hasFailure = self.attempts([topic]).contains(where: \.hasFailed)
         let isUnbounded =
             [.member, .zone].contains(topic) && self.lastingOutage(among: trials) != nil
-        return trials.isEmpty || hasFailure || isUnbounded ? nil : trials.pause
+        guard !trials.isEmpty, !hasFailure, !isUnbounded else { return nil }
+        return trials.pause(beside: self.setup.clientTimeout)
     }
 
     var maintenanceDraft: AnswerDraft {
@@ -168,11 +169,7 @@ extension ReviewEvidence {
         ]
         for (requests, outages) in kinds {
             // A client's timeout also runs while there is no quorum.
-            let results = outages.map { outage in
-                var bounds = outage.timeline.withoutExclusions.bounds
-                if !outage.isClosed { bounds.most = nil }
-                return bounds.status(under: timeout)
-            }
+            let results = outages.map { $0.wholeBounds.status(under: timeout) }
             if results.contains(.violated) {
                 draft.exceededLimits.append("\(requests) stop for longer than \(limit).")
             } else if results.contains(.inconclusive) {
@@ -187,11 +184,14 @@ extension ReviewEvidence {
         let outages = trials.flatMap { trial in
             [trial.outage, trial.readOutage].compactMap(\.self).map { (trial, $0) }
         }
-        guard let (trial, outage) = outages.max(by: { $0.1.gap < $1.1.gap }) else { return nil }
+        guard let (trial, outage) = outages.max(by: { $0.1.time.count < $1.1.time.count }) else {
+            return nil
+        }
         let shutdowns = trial.fault.resolved.flatMap { member in
             self.course.timeline.stops[member, default: []]
                 .filter {
-                    $0.upperBound < .max && 2 * $0.clamped(to: outage.time).count > outage.gap
+                    $0.upperBound < .max
+                        && 2 * $0.clamped(to: outage.time).count > outage.time.count
                 }
                 .map { ", where \(member) took \(SpanText.rounded(Int64($0.count))) to shut down" }
         }

@@ -69,7 +69,8 @@ final class ReviewEvidence {
         self.all = rows.compactMap { row in
             let fault = course.faults[row.fault]
             func longest(_ own: Outage?, _ all: [Outage]) -> Outage? {
-                (all.overlapping(row.window) + [own].compactMap(\.self)).max { $0.gap < $1.gap }
+                let outages = all.overlapping(row.window) + [own].compactMap(\.self)
+                return outages.first { !$0.isClosed } ?? outages.widest
             }
             return assessment.step(of: fault).map {
                 Trial(
@@ -171,15 +172,15 @@ final class ReviewEvidence {
 }
 
 extension [ReviewEvidence.Trial] {
-    /// The longest write outage, as in "writes stop for up to 1.2 s".
-    var pause: String {
-        guard let longest = self.compactMap(\.outage).max(by: { $0.gap < $1.gap }), longest.gap > 0
-        else {
-            return "writes do not stop"
-        }
-        let writes = longest.isPartial ? "the writes of some keys" : "writes"
-        return
-            "\(writes) stop for \(longest.isClosed ? "up to" : "over") \(SpanText.rounded(longest.gap))"
+    /// The longest write outage, as in "writes stop for up to 1.2 s", beside the clients' timeout.
+    func pause(beside timeout: Int64) -> String {
+        let outages = self.compactMap(\.outage).filter { !$0.isEmpty }
+        guard let widest = outages.widest else { return "writes do not stop" }
+        var bounds = outages.map(\.wholeBounds).maximum
+        if bounds.most != nil { bounds.least = 0 }
+        let writes = widest.isPartial ? "the writes of some keys" : "writes"
+        let length = TimeResolution.fine.limited(by: [timeout]).duration(of: bounds)
+        return "\(writes) stop for \(length)"
     }
 
     /// The step in which an application has the most failed requests.

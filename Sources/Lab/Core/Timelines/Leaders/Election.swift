@@ -1,4 +1,4 @@
-import Faults
+import Histories
 
 /// A time without a leader.
 ///
@@ -28,18 +28,10 @@ package struct Election: Interruption, Sendable, Hashable {
     package var fault: Int?
 
     package var isClosed: Bool { self.newLeader != nil }
-    /// Whether its length is known to within the resolution.
-    package var isExact: Bool { self.length - self.knownLength <= self.error }
-    /// Its least length if a member may have led for longer than the resolution; otherwise nil.
-    package var lowerEnd: Int64? { self.isExact ? nil : self.knownLength }
-
-    /// Its length for a report, as a range if it is not exact.
-    package var lengthText: String {
-        TimeResolution(self.error).text(from: self.lowerEnd ?? self.length, to: self.length)
-    }
 
     /// Whether the old leader may have led all the time.
     package var isInDoubt: Bool {
-        self.isSameTerm && !self.unknown.isEmpty && self.knownLength == 0
+        let unknown = self.unknown
+        return self.isSameTerm && !unknown.isEmpty && self.counted.flatMap(unknown.gaps).length == 0
     }
 }

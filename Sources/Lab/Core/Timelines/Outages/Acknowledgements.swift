@@ -72,9 +72,6 @@ package struct Acknowledgements: Sendable {
             self.outages.append(outage)
         }
         self.resolution = search.load.isEmpty ? nil : resolution
-        for index in self.outages.indices {
-            self.outages[index].resolution = self.timeResolution
-        }
     }
 
     /// The bounds of a time allow for the canary's interval, however close the requests were.
@@ -112,12 +109,7 @@ package struct Acknowledgements: Sendable {
             excluded: self.excluded,
             unknown: [UnknownTime(time, .resolution)]
         )
-        return Outage(
-            time: time,
-            timeline: timeline,
-            fault: election.fault,
-            resolution: self.timeResolution
-        )
+        return Outage(time: time, timeline: timeline, fault: election.fault)
     }
 
     /// An empty outage, or nil if the period lies outside the load.

@@ -8,11 +8,10 @@ package struct FaultOutage: Sendable, Hashable {
         case notHit
         /// It hit the leader, and caused no election.
         case kept(member: String)
-        /// A leader with a higher term was seen, this long after the loss of the old one; it may be the
-        /// same member. Time without a majority does not count.
-        case changed(after: Int64, member: String, term: Int64)
-        /// Nobody led any more within the fault's reach, although for so long somebody could have.
-        case lost(after: Int64)
+        /// A leader with a higher term was seen; it may be the same member.
+        case changed(member: String, term: Int64)
+        /// Nobody led any more within the fault's reach.
+        case lost
     }
 
     package struct ErrorCount: Sendable, Hashable {
@@ -27,9 +26,6 @@ package struct FaultOutage: Sendable, Hashable {
             self.count = count
         }
     }
-
-    /// The text in place of a figure that a restore cut short.
-    package static let notMeasurable = "not measurable"
 
     /// The fault's position in `RunCourse.faults`.
     package var fault: Int
@@ -63,10 +59,8 @@ package struct FaultOutage: Sendable, Hashable {
     ///
     /// In the row of a restore, only a later restore counts.
     package var areOutagesCutShort = false
-    /// The length of its `Recovery`; nil if that was not seen, or another step is a part of it.
-    package var recovery: Int64?
-    /// The figure that a limit applies to; nil if the step needs no recovery, or outlasted the load.
-    package var recoveryBounds: Bounds?
+    /// Nil if the step needs none, or nothing was sent after its end.
+    package var recovery: Recovery?
     /// False for a fault that did not take effect and disrupted nothing, which has no `recovery`.
     package var needsRecovery = true
     /// The time from the fault's end until the last member that it affected had caught up.
@@ -91,6 +85,6 @@ package struct FaultOutage: Sendable, Hashable {
     /// Whether another step may have failed some of its requests.
     package var sharesFailures: Bool { !self.otherFaults.isEmpty }
 
-    /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
+    /// Whether a restore overlaps the election, so that only a part of its time counts.
     package var isElectionCutShort: Bool { self.vacancy?.isCutShort ?? false }
 }

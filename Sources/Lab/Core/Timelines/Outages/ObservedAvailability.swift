@@ -1,4 +1,4 @@
-import Faults
+import Histories
 import LabEvents
 import TerminalText
 
@@ -9,6 +9,7 @@ package struct ObservedAvailability: Sendable, Hashable {
     /// The longest outages of the whole run, with or without an election.
     package var writeOutage: Outage?
     package var readOutage: Outage?
+    var resolution: TimeResolution
 
     /// The number of elections and the longest write outage, in sentences.
     package var summary: String {
@@ -20,8 +21,8 @@ package struct ObservedAvailability: Sendable, Hashable {
             case let count?: "The leader was lost \(Figures.count(count)) times."
             }
         guard let outage = self.writeOutage else { return leader }
-        if outage.gap == 0 { return "\(leader) There was no write outage." }
-        let length = (outage.isClosed ? "" : "over ") + SpanText.rounded(outage.length)
+        if outage.isEmpty { return "\(leader) There was no write outage." }
+        let length = self.resolution.text(of: outage.wholeBounds)
         return "\(leader) The longest time without an acknowledged write was \(length)."
     }
 }
@@ -33,9 +34,10 @@ extension RunCourse {
         return ObservedAvailability(
             elections: self.hasObservedLeader ? self.elections : nil,
             writeOutage: self.writes.longestOutage(during: 0..<self.duration),
-            readOutage: self.reads.longestOutage(during: 0..<self.duration)
+            readOutage: self.reads.longestOutage(during: 0..<self.duration),
+            resolution: self.writes.timeResolution
         )
     }
 
-    package var hasObservedLeader: Bool { self.timeline.leaders.contains { !$0.member.isEmpty } }
+    package var hasObservedLeader: Bool { self.firstService.isObserved }
 }

@@ -6,6 +6,8 @@ import LabEvents
 struct OutageTable {
     /// The time after which a load balancer should have noticed a fault.
     private static let earlyFailures: Int64 = 5_000_000_000
+    /// The most spans of an outage that other rows examine, because thousands of rows can share it.
+    private static let sharedSpansMax = 200
 
     private let course: RunCourse
     private let requests: RequestIndex
@@ -28,11 +30,18 @@ struct OutageTable {
         self.elections = Dictionary(grouping: course.vacancies, by: \.fault)
         self.writes = Dictionary(grouping: course.writes.outages, by: \.fault)
         self.reads = Dictionary(grouping: course.reads.outages, by: \.fault)
-        // Thousands of rows can share one outage, and none shows the lab's thousands of delays in it.
         func shown(_ outage: Outage) -> Outage {
-            var outage = outage
-            outage.timeline = outage.timeline.keeping { $0.mayHaveServed || $0 == .clientStart }
-            return outage
+            let spans = outage.timeline.spans
+            guard spans.count > Self.sharedSpansMax else { return outage }
+            let time = spans[0].time.lowerBound..<outage.time.upperBound
+            var coarse = outage
+            coarse.timeline = Timeline(
+                time,
+                notServed: [time],
+                excluded: course.majority.gaps,
+                unknown: [UnknownTime(time, .resolution)]
+            )
+            return coarse
         }
         self.shared = (course.writes.outages.map(shown), course.reads.outages.map(shown))
         self.unacknowledged = course.history.operations.filter {
@@ -46,9 +55,7 @@ struct OutageTable {
         let elections = self.elections[position] ?? []
         let worst =
             elections.first { $0.newLeader == nil }
-            ?? elections.max {
-                ($0.isSameTerm ? 0 : 1, $0.length) < ($1.isSameTerm ? 0 : 1, $1.length)
-            }
+            ?? elections.filter { !$0.isSameTerm }.longest ?? elections.longest
         let newTerms = elections.compactMap(\.newTerms)
         let disruption = self.disruption(of: position, recovery: recovery)
         let late = window.lowerBound + Self.earlyFailures
@@ -71,10 +78,7 @@ struct OutageTable {
             !elections.isEmpty || self.writes[position] != nil || self.reads[position] != nil
         row.needsRecovery =
             fault.outcome != .ineffective || hasOutage || self.hasDisrupted(row, by: fault)
-        if let recovery, row.needsRecovery {
-            row.recovery = recovery.isMeasured ? Int64(recovery.time.count) : nil
-            row.recoveryBounds = recovery.isInLoad ? recovery.bounds : nil
-        }
+        if row.needsRecovery { row.recovery = recovery }
         self.addHitLeader(to: &row, elections: elections)
         if fault.isRestore { self.addDowntimes(to: &row) } else { self.addOutages(to: &row) }
         return row
@@ -100,7 +104,7 @@ struct OutageTable {
         func overlapping(in outages: [Outage]) -> Outage? {
             let time = course.steps.effects[position]
             return outages.overlapping(time).filter { $0.overlaps(step: position) }
-                .map { $0.suffix(from: time.lowerBound) }.max { $0.gap < $1.gap }
+                .map { $0.suffix(from: time.lowerBound) }.widest
         }
         let vacancy = row.vacancy
         func ordinaryGap(in answers: Acknowledgements) -> Outage? {
@@ -114,7 +118,7 @@ struct OutageTable {
         row.overlappingWriteOutage = overlapping(in: self.shared.writes)
         row.overlappingReadOutage = overlapping(in: self.shared.reads)
         // No history shows how long the cluster would have taken without the restore.
-        let own = [row.writeOutage, row.readOutage].compactMap(\.self).filter { $0.gap > 0 }
+        let own = [row.writeOutage, row.readOutage].compactMap(\.self).filter { !$0.isEmpty }
         let last = [course.writes, course.reads].compactMap { $0.outages.overlapping(window).last }
         row.areOutagesCutShort = ([window] + (own + last).map(\.time)).contains(
             where: course.majority.touchesRestore
@@ -139,8 +143,8 @@ struct OutageTable {
         }
         row.writeOutage = after(writes, in: course.writes)
         row.readOutage = after(reads, in: course.reads)
-        row.writeDowntime = course.writes.outages.overlapping(window).max { $0.gap < $1.gap }
-        row.readDowntime = course.reads.outages.overlapping(window).max { $0.gap < $1.gap }
+        row.writeDowntime = course.writes.outages.overlapping(window).widest
+        row.readDowntime = course.reads.outages.overlapping(window).widest
         // Of two restores in one outage, only the last shows when the service resumes.
         row.areOutagesCutShort = (writes + reads).flatMap(\.otherFaults)
             .contains { $0 > position && course.faults[$0].isRestore }
@@ -177,12 +181,9 @@ struct OutageTable {
         _ election: Election?
     ) -> FaultOutage.Leadership {
         if let election {
-            guard let member = election.newLeader, let term = election.term else {
-                return .lost(after: election.length)
-            }
+            guard let member = election.newLeader, let term = election.term else { return .lost }
             return election.isSameTerm
-                ? .kept(member: member)
-                : .changed(after: election.length, member: member, term: term)
+                ? .kept(member: member) : .changed(member: member, term: term)
         }
         if fault.isRestore || fault.touches(self.course.program.instances) { return .notHit }
         let last = fault.isOperation ? window.upperBound : fault.start
@@ -209,7 +210,7 @@ extension RunCourse {
     /// A late response from the old term does not count, and neither does time without a quorum. Nil if
     /// the fault caused no election, the load ended first, or the lab cannot tell.
     package func timeToFirst(_ wanted: OperationClass, after outage: FaultOutage) -> Int64? {
-        guard case .changed(_, _, let term) = outage.leadership, !outage.isElectionCutShort,
+        guard case .changed(_, let term) = outage.leadership, !outage.isElectionCutShort,
             let vacancy = outage.vacancy
         else { return nil }
         let loss = vacancy.time.lowerBound

@@ -8,12 +8,10 @@ package struct Recovery: Interruption, Sendable, Hashable {
     package var whyOpen: UnknownReason?
     package var fault: Int?
     /// Whether its length is the step's alone, and no other step or start of a client is part of it.
-    var isMeasured = false
+    package internal(set) var isMeasured = false
     /// False if it began with the final heal, after which the workload no longer runs.
-    var isInLoad = true
+    package internal(set) var isInLoad = true
 
     package var isClosed: Bool { self.whyOpen == nil }
     package var isOver: Bool { self.isClosed }
-    /// Its least length, unless that is its length.
-    package var lowerEnd: Int64? { self.isMeasured ? nil : self.bounds.least }
 }

@@ -1,4 +1,4 @@
-import Histories
+package import Histories
 
 /// Something that lasts for a period of a run.
 package protocol Period {
@@ -15,8 +15,6 @@ package protocol Interruption: Period {
     var isOver: Bool { get }
     /// Why it has no upper bound; nil if it is over.
     var whyOpen: UnknownReason? { get }
-    /// Its least length if a report shows it as a range; otherwise nil.
-    var lowerEnd: Int64? { get }
     /// The position in `RunCourse.faults` of the step in whose row it counts; nil if there is none.
     var fault: Int? { get }
 }
@@ -30,23 +28,23 @@ extension Interruption {
         return self.whyOpen.map(bounds.opened) ?? bounds
     }
 
+    /// The same with the excluded time, as clients saw it.
+    package var wholeBounds: Bounds {
+        let bounds = self.timeline.withoutExclusions.bounds
+        return (self.whyOpen ?? (self.isClosed ? nil : .endNotSeen)).map(bounds.opened) ?? bounds
+    }
+
     /// The parts of `time` that are not excluded, ascending.
     package var counted: [Range<Int64>] {
         self.timeline.times { $0.state != .excluded }.parts(of: self.time)
     }
 
-    /// The length of those parts, in nanoseconds.
-    package var length: Int64 { self.counted.length }
+    /// The length of the excluded parts of `time`, in nanoseconds.
+    package var withoutQuorum: Int64 { Int64(self.time.count) - self.counted.length }
 
     /// The parts of `time` in which the system may have served, ascending.
     package var unknown: [Range<Int64>] {
         self.timeline.times { $0.reasons.contains(where: \.mayHaveServed) }.parts(of: self.time)
-    }
-
-    /// The length of the longest counted part without such time.
-    var knownLength: Int64 {
-        let counted = self.counted
-        return self.unknown.gaps(in: self.time).map { counted.parts(of: $0).length }.max() ?? 0
     }
 
     /// False if the final heal ended it, or if it had not ended although time still counted.
@@ -60,6 +58,19 @@ extension Interruption {
     package func length(because reasons: UnknownReason...) -> Int64 {
         self.timeline.times { $0.reasons.contains(where: reasons.contains) }.parts(of: self.time)
             .length
+    }
+}
+
+extension Sequence where Element: Interruption {
+    /// The one with the most time that may count against a limit, as far as it was seen.
+    package var longest: Element? { self.greatest { $0.timeline.bounds } }
+
+    /// The one with the most time, including what is excluded.
+    package var widest: Element? { self.greatest { $0.timeline.withoutExclusions.bounds } }
+
+    private func greatest(by bounds: (Element) -> Bounds) -> Element? {
+        self.map { (event: $0, key: (bounds($0).most ?? .max, $0.time.count)) }
+            .max { $0.key < $1.key }?.event
     }
 }
 

@@ -1,4 +1,4 @@
-import Histories
+package import Histories
 
 /// A period divided into spans, by whether the system served in them.
 ///
@@ -93,22 +93,6 @@ package struct Timeline: Sendable, Hashable {
     mutating func append(_ unknown: UnknownTime) {
         guard !unknown.time.isEmpty else { return }
         self.spans.append(Span(time: unknown.time, state: .unknown, reasons: [unknown.reason]))
-    }
-
-    /// The same timeline with only some of its reasons, and so with fewer spans.
-    func keeping(_ isKept: (UnknownReason) -> Bool) -> Timeline {
-        var timeline = Timeline()
-        for var span in self.spans {
-            span.reasons = span.reasons.filter(isKept)
-            if span.state == .unknown, span.reasons.isEmpty { span.state = .notServed }
-            if let last = timeline.spans.last, last.state == span.state,
-                last.reasons == span.reasons
-            {
-                span.time = timeline.spans.removeLast().time.lowerBound..<span.time.upperBound
-            }
-            timeline.spans.append(span)
-        }
-        return timeline
     }
 
     /// The same timeline as clients saw it, for whom all time counts.

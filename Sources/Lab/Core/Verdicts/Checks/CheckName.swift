@@ -130,7 +130,7 @@ extension ExpectationResult {
         case .nothing: "There was no \(noun)"
         case .below(let time):
             "No gap between acknowledged writes exceeded \(SpanText.rounded(time))"
-        default: "The longest \(noun) was \(self.observedText), within \(self.expected.bound)"
+        default: "The longest \(noun) was \(self.observed.phrase), within \(self.expected.bound)"
         }
     }
 }

@@ -33,13 +33,8 @@ extension Expectations {
                 ) : nil,
             self.forbiddenLogs.isEmpty ? nil : ForbiddenLogChecker(texts: self.forbiddenLogs),
             self.requiredLogs.isEmpty ? nil : RequiredLogChecker(texts: self.requiredLogs),
-            self.newLeaderWithin.map { TimeLimit(subject: .newLeaderWithin, limit: $0) },
-            self.leaderOverlap.map { OverlapLimit(limit: $0) },
-            self.writeOutage.map { TimeLimit(subject: .writeOutage, limit: $0) },
-            self.recoveryWithin.map { RecoveryLimit(limit: $0) },
-            self.elections.map { ElectionLimit(limit: $0) },
         ]
-        for limit in self.percentiles { checkers.append(limit) }
+        for limit in self.limits(in: course) { checkers.append(limit) }
         checkers.append(self.failedRequests)
         if self.agreement { checkers.append(AgreementChecker()) }
         if self.progress { checkers.append(ProgressChecker()) }

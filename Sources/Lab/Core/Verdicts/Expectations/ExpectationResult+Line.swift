@@ -23,23 +23,8 @@ extension ExpectationResult {
             self.allowsStaleReads = expectations.serializableReadsMayBeStale
             self.hasRestore = !course.timeline.restores.isEmpty
             self.hasLostQuorum =
-                course.vacancies.contains { $0.length < $0.time.count }
+                course.vacancies.contains { $0.withoutQuorum > 0 }
                 || course.writes.outages.contains { $0.withoutQuorum > 0 }
-        }
-    }
-
-    /// The observed value in a sentence; a time is rounded to its resolution, unless that would cross the limit.
-    package var observedText: String {
-        guard let resolution = self.resolution, case .time(let limit) = self.expected else {
-            return self.observed.phrase
-        }
-        func keepsSide(_ time: Int64) -> Bool { resolution.keeps(time, onItsSideOf: limit) }
-        return switch self.observed {
-        case .preciseTime(let time, isLowerBound: false) where keepsSide(time):
-            resolution.text(of: time)
-        case .timeRange(let least, let most) where keepsSide(least) && keepsSide(most):
-            resolution.text(from: least, to: most)
-        default: self.observed.phrase
         }
     }
 
@@ -56,7 +41,7 @@ extension ExpectationResult {
         let isStated = self.statesFigure || self.sentence.isEmpty
         let hasFigure = self.expected != .yes && self.observed.isFigure && !isStated
         let figure =
-            hasFigure ? " Expected \(self.expected), observed \(self.observedText)." : ""
+            hasFigure ? " Expected \(self.expected), observed \(self.observed.phrase)." : ""
         switch self.status {
         case .holds:
             let evidence = self.evidence.isEmpty ? "" : " (\(self.evidence))"
@@ -74,6 +59,7 @@ extension RunResult.Check {
         self.isApplicable = result.isApplicable
         self.expected = result.expected.description
         self.observed = result.observed.phrase
+        self.value = result.observed.description
         self.evidence = result.evidence
         self.text = result.text(scope)
         self.statement = result.status == .holds ? result.sentence : result.statement

@@ -46,12 +46,7 @@ extension ExpectationResult {
         case exitStatus(Int)
         case lostWrites(LostWriteCount)
         case restarts(Int)
-        /// Shown with three digits.
-        case time(Int64, isLowerBound: Bool = false)
-        /// Shown in whole milliseconds.
-        case preciseTime(Int64, isLowerBound: Bool = false)
-        /// A time that unknown time leaves between two bounds.
-        case timeRange(from: Int64, to: Int64)
+        case time(Bounds, TimeResolution)
         case share(RequestCount)
         case elements(stale: Int, unexpected: Int, duplicated: Int)
         /// The strongest level that the transactions met.
@@ -59,17 +54,8 @@ extension ExpectationResult {
         /// The reason why there is no value.
         case remark(String)
 
-        /// A time, a range, or a lower bound if there is no upper one.
-        init(least: Int64, most: Int64?, isPrecise: Bool) {
-            if let most, least < most {
-                self = .timeRange(from: least, to: most)
-            } else if most == nil, least == 0 {
-                self = .unknown
-            } else if isPrecise {
-                self = .preciseTime(least, isLowerBound: most == nil)
-            } else {
-                self = .time(least, isLowerBound: most == nil)
-            }
+        init(_ time: Bounds, _ resolution: TimeResolution) {
+            self = time.isUnknown ? .unknown : .time(time, resolution)
         }
 
         /// The description for a sentence, which can say more than the value in JSON.
@@ -84,9 +70,8 @@ extension ExpectationResult {
 
         var isFigure: Bool {
             switch self {
-            case .count, .countRange, .lostWrites, .exitStatus, .restarts, .time, .preciseTime,
-                .timeRange,
-                .share, .elements, .isolation:
+            case .count, .countRange, .lostWrites, .exitStatus, .restarts, .time, .share,
+                .elements, .isolation:
                 true
             case .yes, .no, .undecided, .unknown, .nothing, .below, .never, .remark: false
             }
@@ -104,11 +89,7 @@ extension ExpectationResult {
             case .countRange(let least, let most): "\(least) to \(most)"
             case .lostWrites(let count): "\(count.workload > 0 ? count.workload : count.canary)"
             case .restarts(let count): Figures.quantity(count, "restart")
-            case .time(let time, let isLowerBound):
-                (isLowerBound ? "at least " : "") + SpanText.rounded(time)
-            case .preciseTime(let time, let isLowerBound):
-                (isLowerBound ? "at least " : "") + TimeLimit.rounded(time)
-            case .timeRange(let least, let most): SpanText.range(from: least, to: most)
+            case .time(let bounds, let resolution): resolution.text(of: bounds)
             case .share(let count): count.text + (count.failed > 0 ? " by time" : "")
             case .elements(let stale, let unexpected, 0):
                 "\(stale) stale and \(unexpected) unexpected"
@@ -124,12 +105,13 @@ extension ExpectationResult {
 /// `set.json` has the name, the limit and the observation as text.
 extension ExpectationResult: Encodable {
     private enum Key: CodingKey {
-        case name, expected, observed, status, sentence, detail, evidence, isApplicable
+        case name, service, expected, observed, status, sentence, detail, evidence, isApplicable
     }
 
     package func encode(to encoder: any Encoder) throws {
         var fields = encoder.container(keyedBy: Key.self)
         try fields.encode(self.name.description, forKey: .name)
+        try fields.encodeIfPresent(self.subject, forKey: .service)
         try fields.encode(self.expected.description, forKey: .expected)
         try fields.encode(self.observed.description, forKey: .observed)
         try fields.encode(self.status, forKey: .status)

@@ -1,4 +1,3 @@
-import Timelines
 import Checkers
 package import Histories
 
@@ -26,8 +25,6 @@ package struct ExpectationResult: Sendable, Hashable {
     private var sharedDoubt: Undecided?
     /// Whether `sentence` has the observed value already.
     var statesFigure = false
-    /// That of an observed time.
-    var resolution: TimeResolution?
 
     package init(
         name: CheckName = CheckName(key: ""),
@@ -150,12 +147,6 @@ extension ExpectationResult {
     func statingFigure() -> Self {
         var result = self
         result.statesFigure = true
-        return result
-    }
-
-    func measured(to resolution: TimeResolution) -> Self {
-        var result = self
-        result.resolution = resolution
         return result
     }
 

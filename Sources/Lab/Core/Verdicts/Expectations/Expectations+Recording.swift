@@ -25,6 +25,7 @@ extension Expectations {
             words.append("recoveryWithin=\(SpanText.print(limit))")
         }
         if let limit = self.elections { words.append("elections=\(limit)") }
+        if let names = self.services { words.append("services=\(names.joined(separator: ","))") }
         words += self.percentiles.map { "\($0.name)=\(SpanText.print($0.limit))" }
         if let limit = self.failedRequests { words.append("failedRequests=\(limit)") }
         if let status = self.exitStatus { words.append("exitStatus=\(status)") }
@@ -122,6 +123,7 @@ extension Expectations {
         case "elections":
             guard let limit = Int(value) else { return false }
             self.elections = limit
+        case "services": self.services = value.split(separator: ",").map(String.init)
         case "failedRequests":
             guard let limit = FailureLimit(value) else { return false }
             self.failedRequests = limit

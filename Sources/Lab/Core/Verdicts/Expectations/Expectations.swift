@@ -29,6 +29,8 @@ package struct Expectations: Sendable, Hashable {
     package var recoveryWithin: Int64?
     /// The most elections during the load; nil for no promise.
     package var elections: Int?
+    /// The services of a system to which the limits on elections apply; nil for all that have a leader.
+    package var services: [String]?
     /// The longest time in which two members claim to lead, in nanoseconds; nil for no promise.
     package var leaderOverlap: Int64?
     package var percentiles: [PercentileLimit] = []

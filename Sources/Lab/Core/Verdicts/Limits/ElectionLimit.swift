@@ -9,31 +9,34 @@ struct ElectionLimit: Checker {
     private static let listedMax = 5
 
     let name = CheckName.elections
-    let feature: StoreFeature? = .leader
     let limit: Int
+    let limited: LimitedService
 
+    var service: String? { self.limited.name }
+    var feature: StoreFeature? { self.limited.feature }
     var expected: ExpectationResult.Limit { .count(self.limit) }
 
     func check(_ course: RunCourse) -> ExpectationResult {
-        guard course.hasObservedLeader else {
+        let leader = self.limited.leader
+        guard leader.isObserved else {
             return .undecided(
                 "No leader was observed, so elections cannot be counted.",
                 observed: .unknown
             )
         }
-        let elections = course.elections
+        let elections = leader.elections
         let won = elections.filter(\.isClosed)
         let losses = won.map { $0.time.lowerBound..<$0.time.lowerBound + 1 }
         let excusedTimes = course.excusedTimes.filter { !losses.parts(of: $0).isEmpty }
         let own = won.filter { !excusedTimes.contains(time: $0.time.lowerBound) }
         // Without terms, a leader that is never seen to lose its role may have kept it.
         let proved = own.count { election in
-            let known = election.lowerEnd ?? election.length - election.error
-            let mayHaveStayed = election.oldLeader == election.newLeader && known <= 0
-            return course.history.subject.hasTerms || !mayHaveStayed
+            let hasTerms = leader.isFirst ? course.history.subject.hasTerms : election.term != nil
+            return hasTerms || election.oldLeader != election.newLeader || election.bounds.least > 0
         }
-        let claims = course.leader.vacancies.map(\.interimClaims).reduce(0, +)
-        let terms = course.changesOfTerm
+        let claims = leader.interimClaims
+        // Only the first service answers requests.
+        let terms = leader.isFirst ? course.changesOfTerm : 0
         var reasons = course.circumstances.reasons(during: excusedTimes)
         if claims > 0 || proved < own.count { reasons.append(UnknownReason.possibleLeader.clause) }
         if terms > elections.count {
@@ -55,7 +58,7 @@ struct ElectionLimit: Checker {
             observed: most > won.count ? .countRange(from: won.count, to: most) : .count(won.count),
             evidence: [Evidence(won.count + 1, "leader")],
             excess: (
-                "The cluster held too many elections.",
+                "\(self.limited.holder) held too many elections.",
                 "New leaders: \(listed.joined(separator: ", "))\(more)."
             )
         ).result(under: self.expected)

@@ -4,12 +4,15 @@ import Timelines
 
 /// What a limit applies to, with the words for each result.
 ///
-/// Nothing in it depends on the limit.
+/// Its bounds do not depend on the limit.
 struct Figure {
     /// The subject of a sentence, such as "The longest write outage".
     var noun: String
     var bounds: Bounds
-    var observed: ExpectationResult.Observation
+    /// That of a time.
+    var resolution = TimeResolution.fine
+    /// Nil for a time, whose bounds are shown.
+    var observed: ExpectationResult.Observation?
     var evidence: [Evidence]
     /// The sentence of a violation, and what shows it.
     var excess: (sentence: String, witness: String)
@@ -20,23 +23,28 @@ struct Figure {
 
     /// The result of any limit.
     func result(under limit: ExpectationResult.Limit) -> ExpectationResult {
+        let time = ExpectationResult.Observation(
+            self.bounds,
+            self.resolution.limited(by: [limit.amount])
+        )
+        let observed = self.observed ?? time
         switch self.bounds.status(under: limit.amount) {
         case .holds:
-            return .met(self.evidence, observed: self.observed, note: self.note)
+            return .met(self.evidence, observed: observed, note: self.note)
         case .violated:
             return .violated(
                 self.excess.sentence,
                 witness: self.excess.witness,
-                observed: self.observed,
+                observed: observed,
                 evidence: self.evidence
             )
         case .inconclusive:
             let reasons = self.bounds.reasons.joined(separator: ", and ")
             return .undecided(
-                "\(self.noun) may have exceeded \(limit.bound). It was \(limit.text(of: self.bounds)),"
+                "\(self.noun) may have exceeded \(limit.bound). It was \(limit.text(of: self.bounds) ?? time.description),"
                     + " because \(reasons.isEmpty ? UnknownReason.resolution.clause : reasons).",
                 detail: self.widest,
-                observed: self.observed,
+                observed: observed,
                 evidence: self.evidence
             ).statingFigure()
         }
@@ -54,7 +62,9 @@ extension ExpectationResult.Limit {
         }
     }
 
-    fileprivate func text(of bounds: Bounds) -> String {
+    /// Nil for a time.
+    fileprivate func text(of bounds: Bounds) -> String? {
+        if case .time = self { return nil }
         guard let most = bounds.most else {
             return bounds.least > 0 ? "at least \(self.text(of: bounds.least))" : "unknown"
         }
@@ -63,23 +73,8 @@ extension ExpectationResult.Limit {
     }
 
     private func text(of amount: Int64) -> String {
-        switch self {
-        case .time: TimeLimit.rounded(amount)
-        case .share: RequestCount.text(ofShare: Double(amount) / 1e6)
-        default: "\(amount)"
-        }
-    }
-}
-
-extension [Bounds] {
-    /// The bounds of the greatest of these figures.
-    var maximum: Bounds {
-        let widest = self.max { ($0.most ?? .max) < ($1.most ?? .max) } ?? Bounds(least: 0, most: 0)
-        return Bounds(
-            least: self.map(\.least).max() ?? 0,
-            most: widest.most,
-            reasons: widest.reasons
-        )
+        guard case .share = self else { return "\(amount)" }
+        return RequestCount.text(ofShare: Double(amount) / 1e6)
     }
 }
 

@@ -26,7 +26,6 @@ struct OverlapLimit: Checker {
         return Figure(
             noun: "The longest overlap of leaders",
             bounds: all.map(\.bounds).maximum,
-            observed: .timeRange(from: surest.least, to: widest.most),
             evidence: evidence,
             excess: (
                 "Two members claimed to lead for longer than the limit.",

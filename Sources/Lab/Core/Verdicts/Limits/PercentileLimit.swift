@@ -3,7 +3,7 @@ import Histories
 import Timelines
 
 /// A limit on a percentile of the election times or write outages of a run, or of a set of runs.
-package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
+package struct PercentileLimit: Sendable, Hashable, Codable {
     package enum Subject: String, Sendable, Codable, CaseIterable {
         case newLeaderWithin, writeOutage
     }
@@ -28,29 +28,25 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
 
     package var name: CheckName { CheckName(key: "\(self.subject.rawValue).p\(self.percent)") }
 
-    var feature: StoreFeature? { self.subject == .newLeaderWithin ? .leader : nil }
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
     /// The result for the pooled samples of a set.
     package func result(of samples: TimeSamples) -> ExpectationResult {
-        self.check(samples, isUnfinished: false).named(self.name, expected: self.expected)
+        var result = self.check(samples, isUnfinished: false)
+            .named(self.name, expected: self.expected)
+        result.subject = samples.service
+        return result
     }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        self.check(TimeSamples(of: course), isUnfinished: course.isUnfinished)
-    }
-
-    private func check(_ samples: TimeSamples, isUnfinished: Bool) -> ExpectationResult {
-        samples.result(of: self.subject, under: self.limit) { all, evidence in
-            let bounds = self.bounds(of: all, \.figure)
-            let shown = self.bounds(of: all, \.shown)
-            let observed: ExpectationResult.Observation =
-                all.isEmpty
-                ? .nothing : .init(least: shown.least, most: shown.most, isPrecise: false)
+    fileprivate func check(_ samples: TimeSamples, isUnfinished: Bool) -> ExpectationResult {
+        samples.result(of: self.subject, under: self.limit) { all, evidence, resolution in
+            let bounds = self.bounds(of: all)
+            let observed = resolution.text(of: bounds)
             return Figure(
                 noun: self.name.description,
                 bounds: isUnfinished ? bounds.lowered(because: .unfinishedLoad) : bounds,
-                observed: observed,
+                resolution: resolution,
+                observed: all.isEmpty ? .nothing : nil,
                 evidence: evidence,
                 excess: ("\(self.name): expected \(self.expected), observed \(observed).", "")
             )
@@ -61,21 +57,21 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
     ///
     /// A time without a leader that is no whole election, such as a short pause of the leader, is no fast
     /// election either. It is a sample only if it raises the percentile, or if there are no elections.
-    private func bounds(of samples: [TimeSample], _ figure: (TimeSample) -> Bounds) -> Bounds {
+    private func bounds(of samples: [TimeSample]) -> Bounds {
         let hasWhole = samples.contains(where: \.isWhole)
         var least: [(time: Int64, isOptional: Bool)] = []
         var most: [(time: Int64, isOptional: Bool)] = []
         var widest: [Bounds] = []
         var hasDoubtfulSample = false
         for sample in samples {
-            let bounds = figure(sample)
+            let bounds = sample.bounds
             let longest = bounds.most ?? .max
-            let isOptional = !sample.isWhole && (hasWhole || sample.wasCutShort)
+            let isOptional = !sample.isWhole && (hasWhole || sample.isCutShort)
             least.append((bounds.least, isOptional))
             // A sample that may not count at all must not make up for a long one.
             let isCertainEvent =
                 self.subject == .newLeaderWithin && sample.isWhole && sample.harnessDelay == 0
-            let mayBeNone = sample.figure.least == 0 && !isCertainEvent
+            let mayBeNone = bounds.least == 0 && !isCertainEvent
             most.append((longest, isOptional || mayBeNone))
             widest.append(bounds)
             hasDoubtfulSample = hasDoubtfulSample || mayBeNone
@@ -106,5 +102,22 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             if index >= count - rank { return sample.time }
         }
         return 0
+    }
+}
+
+/// A percentile limit on a single run.
+struct PercentileChecker: Checker {
+    let limit: PercentileLimit
+    /// Nil for write outages.
+    let limited: LimitedService?
+
+    var name: CheckName { self.limit.name }
+    var service: String? { self.limited?.name }
+    var feature: StoreFeature? { self.limited?.feature }
+    var expected: ExpectationResult.Limit { self.limit.expected }
+
+    func check(_ course: RunCourse) -> ExpectationResult {
+        let samples = TimeSamples(of: course, leader: self.limited?.leader)
+        return self.limit.check(samples, isUnfinished: course.isUnfinished)
     }
 }

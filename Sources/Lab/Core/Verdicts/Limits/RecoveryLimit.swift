@@ -14,18 +14,20 @@ struct RecoveryLimit: Checker {
         guard !course.recoveries.isEmpty else {
             return .notApplicable("no step ended during the load")
         }
+        let resolution = course.writes.timeResolution.limited(by: [self.limit])
         return Figure(
             longestOf: course.recoveries,
             noun: "The longest recovery",
+            resolution: resolution,
             evidence: [Evidence(course.recoveries.count, "recovery", plural: "recoveries")],
             excess: { _ in "A recovery exceeded its time limit." },
             detail: { recovery in
                 let step = recovery.fault.map { " from \(course.faults[$0].title)" } ?? ""
-                let length = TimeLimit.rounded(Int64(recovery.time.count))
+                let length = resolution.duration(of: recovery.wholeBounds)
                 return
                     "The recovery\(step) began at \(course.clock.moment(recovery.time.lowerBound)), and "
                     + (recovery.isClosed ? "took \(length)." : "was not seen to end.")
             }
-        ).result(under: self.expected).measured(to: course.writes.timeResolution)
+        ).result(under: self.expected)
     }
 }

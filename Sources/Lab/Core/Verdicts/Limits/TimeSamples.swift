@@ -4,6 +4,8 @@ package import Timelines
 
 /// The elections and write outages of one or more runs, each as one sample.
 package struct TimeSamples: Sendable, Codable {
+    /// The service that held the elections, if a system has several.
+    package var service: String?
     package var elections: [TimeSample]
     package var writeOutages: [TimeSample]
     /// The number of the workload's acknowledged writes; nil if an older version did not record it.
@@ -42,14 +44,16 @@ package struct TimeSamples: Sendable, Codable {
         )
     }
 
-    package init(of course: RunCourse) {
+    /// The elections are those of the first service, unless the leader of another is given.
+    package init(of course: RunCourse, leader: ServiceLeader? = nil) {
+        let leader = leader ?? course.firstService
         self.init(
-            elections: course.possibleVacancies.map { TimeSample(of: $0, in: course) },
+            elections: leader.possibleVacancies.map { TimeSample(of: $0, in: course) },
             writeOutages: course.writes.outages.map { TimeSample(of: $0, in: course) },
             writes: course.workloadWrites,
-            hasObservedLeader: course.hasObservedLeader,
+            hasObservedLeader: leader.isObserved,
             writeResolution: course.writes.resolution,
-            electionResolution: course.electionResolution
+            electionResolution: leader.resolution
         )
     }
 
@@ -57,14 +61,16 @@ package struct TimeSamples: Sendable, Codable {
     func result(
         of subject: PercentileLimit.Subject,
         under limit: Int64,
-        measure: ([TimeSample], [Evidence]) -> Figure
+        measure: ([TimeSample], [Evidence], TimeResolution) -> Figure
     ) -> ExpectationResult {
         func result(
             _ samples: [TimeSample],
             _ evidence: [Evidence],
             resolution: Int64
         ) -> ExpectationResult {
-            var figure = measure(samples, evidence)
+            // The bounds allow for the canary's interval, however close the requests were.
+            let shown = TimeResolution(max(resolution, History.canaryInterval))
+            var figure = measure(samples, evidence, shown.limited(by: [limit]))
             // Any time below the resolution may have gone unseen.
             let unseen = Bounds(
                 least: 0,
@@ -94,7 +100,7 @@ package struct TimeSamples: Sendable, Codable {
             guard !self.elections.isEmpty else { return .notApplicable("no leader change") }
             let resolution = self.electionResolution ?? Leaderships.resolution
             let result = result(self.elections, self.electionEvidence, resolution: resolution)
-            let isUntimed = result.status == .holds && self.elections.allSatisfy(\.wasCutShort)
+            let isUntimed = result.status == .holds && self.elections.allSatisfy(\.isCutShort)
             return isUntimed ? .notApplicable("no election could be timed") : result
         }
     }

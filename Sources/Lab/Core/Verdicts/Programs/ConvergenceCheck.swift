@@ -103,7 +103,7 @@ package struct ConvergenceCheck: Checker {
             guard self.evidence.contains(where: { $0.count > 0 || $0.ifNone != nil }) else {
                 return .notApplicable("no registered key was ever missing")
             }
-            return .met(self.evidence, observed: .time(self.longest ?? 0))
+            return .met(self.evidence, observed: self.observed(Bounds(exactly: self.longest ?? 0)))
         }
         let (subject, clock) = (lag.subject, course.clock)
         let state =
@@ -111,15 +111,20 @@ package struct ConvergenceCheck: Checker {
             ? "The key was missing from \(clock.moment(lag.time.lowerBound))."
             : "The key \(lag.stored.isEmpty ? "had changed" : "had the value \"\(lag.stored)\"") from \(clock.moment(lag.time.lowerBound)), but \(subject.instance) still reported \(lag.reported.isEmpty ? "none" : "\"\(lag.reported.prefix(80))\"")."
         let cause = self.origin(of: lag, in: course)
+        let length = Int64(calm.count)
         return .violated(
             subject.isRegistration
                 ? "\(subject.instance) did not register \"\(subject.key)\" again within \(SpanText.print(self.limit))."
                 : "\(subject.instance) missed a change of \"\(subject.key)\" for over \(SpanText.print(self.limit)).",
             witness:
                 "\(state) There was no fault from \(clock.moment(calm.lowerBound)) to \(clock.moment(calm.upperBound)).\(cause)",
-            observed: .time(Int64(calm.count), isLowerBound: !lag.hasConverged),
+            observed: self.observed(Bounds(least: length, most: lag.hasConverged ? length : nil)),
             evidence: self.evidence
         )
+    }
+
+    private func observed(_ time: Bounds) -> ExpectationResult.Observation {
+        .time(time, TimeResolution.fine.limited(by: [self.limit]))
     }
 
     /// A sentence about an instance that exited before it could show its recovery from the last fault.

@@ -644,6 +644,13 @@ package enum ExperimentDescription {
             write: { $0.elections.map(JSONText.integer) }
         )
         keys.add(
+            "services",
+            .list(.text(YAMLText("the name of a service")), count: 1...100),
+            "The services of a system to which newLeaderWithin and elections apply. Default: each with a role and one leader.",
+            read: { $0.services = $1.words },
+            write: { $0.services.map(JSONText.strings) }
+        )
+        keys.add(
             "failedRequests",
             .text(
                 YAMLText(

@@ -21,6 +21,11 @@ extension Experiment {
         try self.checkOwnWorkload()
         try self.resolveIsolation()
         guard let system else {
+            guard self.expectations.services == nil else {
+                throw UnfitExperiment(
+                    description: "expectations.services needs a cluster file with a system"
+                )
+            }
             guard self.workload.kind.model(hasEtcdAPI: true) == nil else { return }
             throw UnfitExperiment(
                 description:
@@ -67,34 +72,44 @@ extension Experiment {
             )
         }
         try self.checkRoles(of: system)
+        self.expectations.services = try self.limitedServices(of: system)
         self.hasEtcdAPI = false
         self.workload = plain
         self.expectations.agreement = false
     }
 
+    /// The services to which the limits on elections apply; nil if the first is the only one with a leader.
+    private func limitedServices(of system: ReplicatedSystem) throws(UnfitExperiment) -> [String]? {
+        let led = system.groups.filter(\.hasOneLeader).map(\.service.name)
+        let listed = self.expectations.services ?? led
+        for name in listed where !led.contains(name) {
+            let all = system.groups.map(\.service.name)
+            let problem =
+                all.contains(name)
+                ? "which needs the key role, and one leader"
+                : "but the services of \(system.name) are \(all.joined(separator: ", "))"
+            throw UnfitExperiment(description: "expectations.services names \(name), \(problem)")
+        }
+        let hasFurther = system.groups.dropFirst().contains(where: \.hasOneLeader)
+        return hasFurther ? led.filter(listed.contains) : nil
+    }
+
     private func checkRoles(of system: ReplicatedSystem) throws(UnfitExperiment) {
-        let limitsElections =
-            self.expectations.newLeaderWithin != nil
-            || self.expectations.percentiles.contains { $0.subject == .newLeaderWithin }
-        guard system.hasOneLeader || !limitsElections else {
-            throw UnfitExperiment(
-                description:
-                    "newLeaderWithin needs the key role in the first service of \(system.name), and one leader"
-            )
-        }
-        guard system.hasOneLeader || self.expectations.elections == nil else {
-            throw UnfitExperiment(
-                description:
-                    "elections needs the key role in the first service of \(system.name), and one leader"
-            )
-        }
-        guard
-            self.expectations.leaderOverlap == nil || system.groups.contains(where: \.hasOneLeader)
-        else {
-            throw UnfitExperiment(
-                description:
-                    "leaderOverlap needs the key role in a service of \(system.name), and one leader"
-            )
-        }
+        let expected = self.expectations
+        let limits = [
+            (
+                "newLeaderWithin",
+                expected.newLeaderWithin != nil
+                    || expected.percentiles.contains { $0.subject == .newLeaderWithin }
+            ),
+            ("elections", expected.elections != nil),
+            ("leaderOverlap", expected.leaderOverlap != nil),
+        ]
+        guard !system.groups.contains(where: \.hasOneLeader),
+            let (key, _) = limits.first(where: { _, isSet in isSet })
+        else { return }
+        throw UnfitExperiment(
+            description: "\(key) needs the key role in a service of \(system.name), and one leader"
+        )
     }
 }

@@ -1,6 +1,8 @@
 import Faults
 import Histories
 import LabEvents
+import Results
+import ResultText
 import TerminalText
 import Timelines
 import Verdicts
@@ -201,7 +203,7 @@ extension TimelineDrawing {
         let (label, short) = self.labels(of: fault)
         let title =
             "\(label); requested \(clock.window(fault.requestedStart, fault.requestedEnd)), "
-            + "effective \(OutageWords(report: self.report).effective(fault))"
+            + "effective \(self.report.effectiveTime(of: fault))"
         let isDud = fault.outcome == .ineffective || fault.effectiveStart == nil
         self.canvas.box(
             span,
@@ -229,7 +231,7 @@ extension TimelineDrawing {
     /// `#1 kill @leader → n2`, and `#1 kill n2` for a narrow bar.
     private func labels(of fault: FaultRecord) -> (long: String, short: String) {
         let problem =
-            OutageWords.problem(fault)
+            fault.problem
             ?? (fault.effectiveStart == nil ? "did not take effect" : nil)
         let suffix = problem.map { " (\($0))" } ?? ""
         let target = fault.hit.count == 1 && !fault.isOperation ? " \(fault.hit[0])" : ""
@@ -299,14 +301,17 @@ extension TimelineDrawing {
             self.canvas.box(self.span(time), y: top + 4, height: 8, style: "up", minWidth: 2)
         }
         var labels: [(time: Range<Int64>, text: String, style: String)] = []
+        let resolution = self.report.times[operations].resolution
         for outage in lane.outages.prefix(Self.spanLimit) {
             let isRestore = self.report.timeline.restores.contains(where: outage.time.contains)
-            let length = outage.resolution.text(of: outage.gap)
+            let length = resolution.duration(of: outage.wholeBounds)
             var title = "no \(name) for \(length)"
-            if let part = OutageWords.unknownPart(of: outage) { title += ", \(part)" }
+            if let part = TimeWords.unknownPart(of: OutageTime(of: outage), resolution) {
+                title += ", \(part)"
+            }
             if outage.withoutQuorum > 0 {
                 title +=
-                    ", \(outage.resolution.text(of: outage.withoutQuorum)) of it \(isRestore ? "in a restore" : "without a quorum")"
+                    ", \(resolution.text(of: outage.withoutQuorum)) of it \(isRestore ? "in a restore" : "without a quorum")"
                 self.canvas.box(
                     self.span(outage.time),
                     y: top + 4,

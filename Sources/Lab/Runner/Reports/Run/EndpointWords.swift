@@ -6,6 +6,7 @@ import Faults
 import Histories
 import TerminalText
 import Timelines
+import Verdicts
 
 /// The parts of a report about the endpoint of a control plane.
 struct EndpointWords {

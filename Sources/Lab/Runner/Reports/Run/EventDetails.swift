@@ -3,6 +3,8 @@ import Documents
 import Faults
 import Histories
 import LabEvents
+import Results
+import ResultText
 import TerminalText
 import Timelines
 import Verdicts
@@ -11,12 +13,12 @@ import Verdicts
 struct EventDetails {
     private let row: FaultOutage
     private let report: RunReport
-    private let words: OutageWords
+    private let words: TimeWords
 
     init(_ row: FaultOutage, in report: RunReport) {
         self.row = row
         self.report = report
-        self.words = OutageWords(report: report)
+        self.words = report.timeWords
     }
 
     /// What was asked for, where the row's title and interval differ from it.
@@ -27,7 +29,7 @@ struct EventDetails {
         if fault.rowTitle != fault.shortTitle {
             facts.append(Fact(name: "Step", value: fault.rowTitle))
         }
-        if requested != self.words.effective(fault) {
+        if requested != self.report.effectiveTime(of: fault) {
             facts.append(Fact(name: "Requested", value: requested))
         }
         return facts
@@ -35,18 +37,32 @@ struct EventDetails {
 
     /// `hasKills` says that a container's limit killed a member meanwhile.
     func figures(hasKills: Bool) -> [Fact] {
-        let errors = self.words.errors(self.row).joined(separator: "; ")
+        let errors = self.errors.joined(separator: "; ")
         return [self.catchUp, self.redundancy(hasKills: hasKills), self.lostWrites, self.terms]
             .compactMap(\.self) + [Fact(name: "Errors", value: errors)]
     }
 
-    private var catchUp: Fact? {
-        guard self.row.catchUp != nil || (self.row.needsCatchUp && self.words.hasCatchUps) else {
-            return nil
+    /// The most frequent first.
+    private var errors: [String] {
+        let all = self.row.errors
+        if all.isEmpty { return [self.report.history.operations.isEmpty ? "-" : "none"] }
+        var parts = all.prefix(3).map { error in
+            let meaning = error.outcome == .info ? "unknown" : "failed"
+            return "\(Figures.count(error.count)) \(meaning): \(ErrorName.text(error.error))"
         }
+        if all.count > 3 { parts.append(Figures.quantity(all.count - 3, "more error type")) }
+        return parts
+    }
+
+    private var catchUp: Fact? {
+        let steps = self.words.times.steps
+        let step = steps[self.row.fault]
+        guard
+            step.catchUp != nil || step.needsCatchUp && steps.contains(where: { $0.catchUp != nil })
+        else { return nil }
         return Fact(
             name: "Catch-up",
-            value: self.words.catchUp(self.row),
+            value: self.words.catchUp(step),
             note:
                 "The time from the end of the fault, or from a member's start in an operation, until the member had applied the leader's commit index."
         )
@@ -58,7 +74,7 @@ struct EventDetails {
         let value =
             switch self.report.assessment.events[self.row.fault].redundancy {
             case .kept: hasKills ? "lost by the kill" : "kept"
-            case .restored(let time): self.words.polledTime(time)
+            case .restored(let time): self.words.polledTime(Bounds(exactly: time))
             case .reduced: "fewer voters"
             case .notObserved: "not observed"
             }

@@ -3,6 +3,8 @@ import Documents
 import Faults
 import Histories
 import LabEvents
+import Results
+import ResultText
 import TerminalText
 import Timelines
 import Verdicts
@@ -10,7 +12,7 @@ import Verdicts
 /// The table of faults: one row for each fault and operation, with all its figures.
 struct EventTable {
     private let report: RunReport
-    private let words: OutageWords
+    private let words: TimeWords
     /// These are read once, because a long run has thousands of rows.
     private let containerKills: [(time: Int64, event: ContainerEvent)]
     private let panics: [(time: Int64, event: MemberCrash)]
@@ -19,7 +21,7 @@ struct EventTable {
     init(report: RunReport) {
         let history = report.history
         self.report = report
-        self.words = OutageWords(report: report)
+        self.words = report.timeWords
         self.containerKills = history.events(of: ContainerEvent.self).filter {
             $0.event.cause != nil
         }
@@ -44,7 +46,7 @@ struct EventTable {
             return cells + [self.notes(row)]
         }
         var table = Table(
-            heads: ["#", self.report.outageSubject] + legend.map(\.name) + ["Notes"],
+            heads: ["#", self.words.subject] + legend.map(\.name) + ["Notes"],
             rows: rows
         )
         table.legend = legend
@@ -57,7 +59,7 @@ struct EventTable {
         }
         var section = Section(
             "events",
-            self.report.faults.isEmpty ? "Faults" : self.report.outageTitle,
+            self.report.faults.isEmpty ? "Faults" : self.words.title,
             .table(table),
             .table(Table(heads: ["Fault or operation", "Reason"], rows: notRun)),
             .caption(self.caption)
@@ -137,45 +139,46 @@ struct EventTable {
         let stores =
             fault.fault.has(.changesVersion) ? self.report.timeline.stores(during: row.window) : []
         let command =
-            fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
+            fault.withProblem(fault.shortTitle)
             + (stores.isEmpty ? "" : " (\(stores.joined(separator: " to ")))")
         let title = step?.title ?? command
         return Cell(
             title,
             .head,
-            notes: (step == nil ? [] : [command]) + [self.words.effective(fault)],
+            notes: (step == nil ? [] : [command]) + [self.report.effectiveTime(of: fault)],
             markup: HTMLPage.link(title, choosing: row.window)
         )
     }
 
-    private func figures(_ row: FaultOutage, longestOutage: Int64) -> [Cell] {
-        [
-            Cell(self.words.newLeader(row)), self.outage(of: .write, row, longest: longestOutage),
-            self.outage(of: .read, row, longest: longestOutage),
-            Cell(self.words.recovery(row), .nw), self.failures(row),
-        ]
+    private func figures(_ row: FaultOutage, longestOutage: Int) -> [Cell] {
+        let step = self.words.times.steps[row.fault]
+        let others = self.words.otherElections(of: step).map { "in \($0.service): \($0.text)" }
+        return [Cell(self.words.newLeader(step), notes: others)]
+            + TimeWords.kinds.map { self.outage(of: $0, step, longest: longestOutage) }
+            + [Cell(self.words.recovery(step), .nw), self.failures(row)]
     }
 
-    private var longestOutage: Int64 {
-        let outages = self.report.clusterOutages.flatMap { row in
-            OutageWords.kinds.map(row.figures).compactMap { $0.downtime ?? $0.outage }
+    /// The scale of the bars, in nanoseconds.
+    private var longestOutage: Int {
+        let outages = self.words.times.clusterSteps.flatMap { step in
+            TimeWords.kinds.compactMap { step[$0].downtime ?? step[$0].shown }
         }
-        return max(1, outages.map(\.gap).max() ?? 1)
+        return max(1, outages.widest?.period.time.count ?? 1)
     }
 
     /// A length, in the page with a bar that compares it with the longest of the table.
-    private func outage(of kind: OperationClass, _ row: FaultOutage, longest: Int64) -> Cell {
-        let (figure, downtime) = row.figures(of: kind)
-        let lines = self.words.gap(in: kind, of: row)
-        guard let outage = downtime ?? figure, outage.gap > 0, !row.areOutagesCutShort else {
-            return Cell(lines[0], .nw, .soft)
-        }
+    private func outage(of kind: OperationClass, _ step: StepRow, longest: Int) -> Cell {
+        let outages = step[kind]
+        let lines = self.words.gap(in: kind, of: step)
+        guard let time = (outages.downtime ?? outages.shown)?.period.time, !time.isEmpty,
+            !step.areOutagesCutShort
+        else { return Cell(lines[0], .nw, .soft) }
         // Only a benchmark notices less than a tenth of a second.
-        let share = Figures.fixed(Double(outage.gap) / Double(longest) * 100, 1)
+        let share = Figures.fixed(Double(time.count) / Double(longest) * 100, 1)
         let meter =
-            outage.gap < 100_000_000
+            time.count < 100_000_000
             ? "" : "<span class=\"meter\" style=\"width:\(share)%\"></span>"
-        let ownNotes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
+        let ownNotes = outages.downtime == nil ? self.notes(on: time, among: outages, step) : []
         return Cell(
             lines[0],
             .nw,
@@ -184,20 +187,20 @@ struct EventTable {
         )
     }
 
-    private func notes(on outage: Outage, of kind: OperationClass, _ row: FaultOutage) -> [String] {
-        let fault = self.fault(row)
-        let count = self.report.judgement.course.acknowledgements(of: kind).outages.count {
-            $0.fault == row.fault
-        }
+    private func notes(
+        on time: Range<Int64>,
+        among outages: StepRow.Outages,
+        _ step: StepRow
+    ) -> [String] {
+        let fault = self.report.faults[step.position]
         // An outage begins with the last acknowledgement, which may just precede the heal.
-        let onset = outage.time.lowerBound + min(outage.gap / 2, 250_000_000)
+        let onset = time.lowerBound + min(Int64(time.count) / 2, 250_000_000)
         let isLate =
-            !fault.fault.isInstant && outage.time.lowerBound > fault.start
+            !fault.fault.isInstant && time.lowerBound > fault.start
             && onset >= fault.requestedEnd ?? .max
-        let isLongest = self.words.longerOutage(of: kind, in: row) == nil
-        return [
-            isLate ? "after the heal" : nil, count > 1 && isLongest ? "longest of \(count)" : nil,
-        ].compactMap(\.self)
+        let isLongest = outages.count > 1 && outages.longer == nil
+        return [isLate ? "after the heal" : nil, isLongest ? "longest of \(outages.count)" : nil]
+            .compactMap(\.self)
     }
 
     private func failures(_ row: FaultOutage) -> Cell {
@@ -209,7 +212,7 @@ struct EventTable {
             && self.operations.contains(where: \.isCanary)
         let notes = [
             isOnlyCanary ? "only the canary's" : nil,
-            row.sharesFailures ? OutageWords.withAnotherFault : nil,
+            row.sharesFailures ? TimeWords.withAnotherFault : nil,
         ]
         return Cell(failures.text, .nw, notes: notes.compactMap(\.self))
     }

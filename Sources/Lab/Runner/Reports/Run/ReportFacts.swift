@@ -3,6 +3,8 @@ import Documents
 import Faults
 import Histories
 import LabEvents
+import Results
+import ResultText
 import TerminalText
 import Timelines
 import Verdicts
@@ -13,12 +15,11 @@ enum ReportFacts {
     static func figures(of report: RunReport) -> [Fact] {
         let course = report.judgement.course
         var facts = Self.programFigures(of: report) + Self.leaderFigures(of: report)
-        let widest = course.writes.outages.max { $0.gap < $1.gap }
-        let outage = OutageWords.parts(
-            of: widest ?? course.writes.longestOutage(during: 0..<course.duration)
-        )
-        let isRestore = widest?.fault.map { course.faults[$0].isRestore } ?? false
-        let includesRestore = widest?.otherFaults.contains { course.faults[$0].isRestore } ?? false
+        let times = report.times
+        let widest = times.writes.outages.widest
+        let outage = report.timeWords.parts(of: widest ?? times.writes.longest, .write)
+        let isRestore = widest?.period.step.map { times.steps[$0].isRestore } ?? false
+        let includesRestore = widest?.otherSteps.contains { times.steps[$0].isRestore } ?? false
         let details =
             includesRestore ? "includes a restore" : outage.dropFirst().joined(separator: "; ")
         facts.append(
@@ -52,30 +53,27 @@ enum ReportFacts {
 
     /// The longest election, and any longer time without a leader that no election ended.
     private static func leaderFigures(of report: RunReport) -> [Fact] {
-        let vacancies = report.judgement.course.vacancies.filter { !$0.isCutShort }
+        let (times, words) = (report.times, report.timeWords)
+        let vacancies = (times.elections + times.furtherElections).filter {
+            !$0.isCutShort && !$0.isInDoubt
+        }
         let elections = vacancies.filter { $0.newLeader != nil && !$0.isSameTerm }
-        let slowest = elections.max { $0.length < $1.length }
         var facts: [Fact] = []
-        if let slowest {
+        if let slowest = elections.longest {
             facts.append(
                 Fact(
                     name: "longest failover",
-                    value: slowest.lengthText,
+                    value: words.length(of: slowest),
                     note: "of \(Figures.quantity(elections.count, "election"))"
                 )
             )
         }
-        if let longest = vacancies.max(by: { $0.length < $1.length }),
-            longest.length > slowest?.length ?? -1
-        {
-            let isOpen = longest.newLeader == nil
+        if let longest = vacancies.longest, !elections.contains(longest) {
             facts.append(
                 Fact(
                     name: "longest time without a leader",
-                    value: isOpen && longest.isExact
-                        ? TimeResolution(longest.error).text(over: longest.length)
-                        : longest.lengthText,
-                    note: isOpen ? "none was elected" : "without an election"
+                    value: words.length(of: longest),
+                    note: longest.newLeader == nil ? "none was elected" : "without an election"
                 )
             )
         }

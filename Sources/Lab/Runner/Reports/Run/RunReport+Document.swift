@@ -154,7 +154,7 @@ extension RunReport {
                 }
         }
         let all = Table(
-            heads: ["#", self.outageSubject]
+            heads: ["#", self.timeWords.subject]
                 + (hasFaults ? ["Before", "During", "After"] : ["Result"]),
             rows: rows
         )

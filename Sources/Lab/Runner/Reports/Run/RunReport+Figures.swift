@@ -1,8 +1,10 @@
 import Assessments
 import Documents
-import Histories
 import Faults
+import Histories
 import LabEvents
+import Results
+import ResultText
 import TerminalText
 import Timelines
 import Verdicts
@@ -13,30 +15,26 @@ extension RunReport {
 
     /// The tables that follow the table of faults.
     var figureSections: [Section?] {
-        let elections = self.judgement.course.vacancies.filter { $0.fault == nil }
+        let elections = self.times.electionsOutsideSteps
         return [
             self.takeovers, self.table(of: elections), self.otherOutages(beside: elections),
             self.failures, self.components,
         ]
     }
 
-    private func table(of elections: [Election]) -> Section? {
-        let course = self.judgement.course
+    private func table(of elections: [ElectionTime]) -> Section? {
+        let words = self.timeWords
         let rows = elections.map { election in
-            let leader = election.newLeader.map {
-                let name = OutageWords(report: self).leader(
-                    $0,
-                    term: election.term ?? 0,
-                    isSameTerm: election.isSameTerm
-                )
-                return "\(election.lengthText) (\(name))"
+            let leader = words.leader(after: election).map {
+                "\(words.length(of: election)) (\($0))"
             }
-            return [self.start(of: election.time), election.oldLeader, leader ?? "none observed"]
-                + [course.writes, course.reads].map {
-                    OutageWords.parts(of: $0.longestGap(during: election)).joined(
-                        separator: "; "
-                    )
-                }
+            let outages = [
+                words.parts(of: election.writeOutage, .write),
+                words.parts(of: election.readOutage, .read),
+            ]
+            return [
+                self.start(of: election.period.time), election.oldLeader, leader ?? "none observed",
+            ] + outages.map { $0.joined(separator: "; ") }
         }
         return Section(
             "elections",
@@ -52,16 +50,17 @@ extension RunReport {
         )
     }
 
-    private func otherOutages(beside elections: [Election]) -> Section? {
-        let course = self.judgement.course
-        let all = [("writes", course.writes), ("reads", course.reads)].flatMap { name, answers in
-            answers.outages.filter { $0.fault == nil && elections.overlapping($0.time).isEmpty }
-                .map { (name: name, outage: $0) }
+    private func otherOutages(beside elections: [ElectionTime]) -> Section? {
+        let leaderless = elections.map(\.period.time).merged
+        let all = TimeWords.kinds.flatMap { kind in
+            self.times[kind].outages
+                .filter { $0.period.step == nil && leaderless.parts(of: $0.period.time).isEmpty }
+                .map { (kind: kind, outage: $0, time: $0.period.time) }
         }
-        var rows = all.sorted { $0.outage.gap > $1.outage.gap }.prefix(Self.outagesShown).map {
+        var rows = all.sorted { $0.time.count > $1.time.count }.prefix(Self.outagesShown).map {
             [
-                "no \($0.name) from \(self.start(of: $0.outage.time))",
-                OutageWords.parts(of: $0.outage).joined(separator: "; "),
+                "no \($0.kind == .write ? "writes" : "reads") from \(self.start(of: $0.time))",
+                self.timeWords.parts(of: $0.outage, $0.kind).joined(separator: "; "),
             ]
         }
         if all.count > rows.count {
@@ -89,7 +88,7 @@ extension RunReport {
         let isAPI = self.judgement.course.isLoadOnAPI
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
-            let others = row.sharesFailures ? ", \(OutageWords.withAnotherFault)" : ""
+            let others = row.sharesFailures ? ", \(TimeWords.withAnotherFault)" : ""
             periods.append(
                 ("during \(self.faults[row.fault].shortTitle)\(others)", row.failedRequests)
             )
@@ -140,7 +139,7 @@ extension RunReport {
                 Table(
                     ["Fault on the program", "Takeover"],
                     texts: zip(self.faults, self.assessment.events).compactMap { fault, event in
-                        event.takeover.map { [OutageWords.title(fault), $0.text] }
+                        event.takeover.map { [fault.withProblem(fault.title), $0.text] }
                     }
                 )
             )

@@ -33,7 +33,7 @@ extension RunReport {
         // The board shows the IDs, which `tern heal` takes.
         var live = self
         live.faultNumbers = [:]
-        let words = OutageWords(report: live)
+        let words = self.timeWords
         func markup(_ sections: [Section?]) -> JSONText {
             .string(sections.compactMap { $0.map(HTMLPage.markup) }.joined())
         }
@@ -45,22 +45,22 @@ extension RunReport {
             live.result.expectationsSection(isLive: true),
         ]
         let isLoading = self.timeline.phases.last?.event == .load
-        let faults = self.clusterOutages.suffix(HTMLPage.rowLimit).map { outage -> JSONText in
-            let fault = self.faults[outage.fault]
+        let faults = self.times.clusterSteps.suffix(HTMLPage.rowLimit).map { step -> JSONText in
+            let fault = self.faults[step.position]
             // The history lacks the start of an older fault, and so its figures.
             let isWhole = fault.requestedStart >= 0
             // A workload that began later has missed the start of the outage.
             let isLoaded = fault.requestedStart >= self.judgement.course.writes.load.lowerBound
             let hasWrites =
-                isWhole && isLoaded && (outage.writeOutage ?? outage.writeDowntime) != nil
-            let writes = words.gap(in: .write, of: outage).map {
-                isLoading ? $0.replacing(OutageWords.openMark, with: " so far") : $0
+                isWhole && isLoaded && (step.writes.own ?? step.writes.downtime) != nil
+            let writes = words.gap(in: .write, of: step).map {
+                isLoading ? $0.replacing(TimeWords.openMark, with: " so far") : $0
             }
-            let failover = isWhole ? words.failover(outage) : nil
+            let failover = isWhole ? words.failover(step) : nil
             return .object([
                 ("id", .integer(fault.id)),
-                ("title", .string(OutageWords.title(fault))),
-                ("newLeader", .string(isWhole ? words.newLeader(outage) : "")),
+                ("title", .string(fault.withProblem(fault.title))),
+                ("newLeader", .string(isWhole ? words.newLeader(step) : "")),
                 ("writeOutage", .string(hasWrites ? writes.joined(separator: ", ") : "")),
                 ("failover", .string(failover ?? "")),
             ])

@@ -126,6 +126,7 @@ extension RunReport {
     /// The final comparison of the members; nil when there was none.
     package var agreement: MemberAgreement? { self.judgement.course.agreement }
     package var expectations: [ExpectationResult] { self.judgement.results }
+    package var times: RunTimes { self.result.times }
     package var status: RunStatus { self.result.status }
     /// The verdict in one sentence, the word first.
     package var sentence: String { self.result.sentence }

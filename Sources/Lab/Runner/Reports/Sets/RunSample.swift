@@ -53,6 +53,18 @@ package struct FaultSample: Sendable, Codable {
         self.times = times
     }
 
+    /// Records the upper bound, with the lower one unless the two are narrow.
+    fileprivate mutating func add(_ bounds: Bounds, as measure: FaultMeasure, resolution: Int64?) {
+        let name = measure.rawValue
+        guard let most = bounds.most else {
+            self.unfinished[name] = bounds.least
+            return
+        }
+        self.times[name] = most
+        guard !TimeResolution(resolution ?? 0).isNarrow(bounds) else { return }
+        self.lowerEnds = (self.lowerEnds ?? [:]).merging([name: bounds.least]) { $1 }
+    }
+
     /// The times, with the lower end of each range in place of the upper one.
     var timesMin: [String: Int64] {
         var times = self.times
@@ -106,6 +118,8 @@ package struct RunSample: Sendable, Codable {
     package var faults: [FaultSample] = []
     /// Nil in the files of older versions, which have times only by fault.
     package var samples: TimeSamples?
+    /// The elections of each limited service; nil unless a system has several with a leader.
+    package var serviceSamples: [TimeSamples]?
     package var failedRequests: RequestCount?
     /// Those of an application with all endpoints; nil in the files of older versions.
     package var applicationRequests: RequestCount?
@@ -173,7 +187,7 @@ package struct RunSample: Sendable, Codable {
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
         self.faults = file.faults.filter { $0.outcome == "effective" && $0.wasSeen }
-            .map { $0.sample(isBalanced: file.endpoint?.failedRequests != nil) }
+            .map { $0.sample(isBalanced: file.endpoint?.failedRequests != nil, file.resolution) }
         if let restores = file.restores, !restores.isEmpty {
             self.rolledBackWrites = restores.reduce(0) { $0 + Int($1.lostWrites) }
             self.silentWatchers = restores.reduce(0) { $0 + $1.silentWatchers.count }
@@ -195,14 +209,22 @@ package struct RunSample: Sendable, Codable {
         self.hasRemovedAPIServer = file.endpoint.map { !$0.removals.isEmpty }
         self.samples = file.writeOutages.map {
             TimeSamples(
-                elections: (file.elections ?? []).compactMap(\.wait)
-                    + (file.leaderGaps ?? []).compactMap(\.wait?.withoutElection),
+                elections: VerdictFile.samples(of: file.elections, gaps: file.leaderGaps),
                 writeOutages: $0.compactMap(\.wait),
                 writes: file.acknowledgedWrites,
                 hasObservedLeader: file.elections != nil,
                 writeResolution: file.resolution?.writeOutages,
                 electionResolution: file.resolution?.elections
             )
+        }
+        self.serviceSamples = file.services?.map { service in
+            var samples = TimeSamples(
+                elections: VerdictFile.samples(of: service.elections, gaps: service.leaderGaps),
+                hasObservedLeader: service.elections != nil,
+                electionResolution: file.resolution?.elections
+            )
+            samples.service = service.name
+            return samples
         }
     }
 }
@@ -293,6 +315,7 @@ private struct VerdictFile: Decodable {
     }
 
     struct Leadership: Decodable {
+        var bounds: Bounds?
         var range: LengthRange?
         var changed: Bool?
         var lostAt: Int64?
@@ -300,6 +323,17 @@ private struct VerdictFile: Decodable {
         var timeWithoutLeader: Int64?
         var timeToFirstWrite: Int64?
         var timeToFirstRead: Int64?
+
+        /// The time to a new leader, from its length in the files of 0.6.0 and earlier.
+        var election: Bounds? {
+            guard let length = self.timeToNewLeader else {
+                // If the old leader returned, a new one would have taken longer.
+                return self.timeWithoutLeader.map {
+                    Bounds(least: self.bounds?.least ?? $0, most: nil)
+                }
+            }
+            return self.bounds ?? Bounds(least: self.range?.min ?? length, most: length)
+        }
     }
 
     struct Span: Decodable {
@@ -316,19 +350,31 @@ private struct VerdictFile: Decodable {
         var fault: Int?
 
         var wait: TimeSample? {
-            (self.length ?? self.range?.max ?? self.lengthMin).map {
-                .init(
-                    $0,
-                    isOver: self.lowerBound.map(!) ?? (self.ended == true && self.length != nil),
-                    isCutShort: self.length == nil,
-                    harnessDelay: self.harnessDelay ?? 0,
-                    uncertainty: self.uncertainty,
-                    lowerEnd: self.range?.min,
-                    interimClaims: self.interimClaims ?? 0,
-                    bounds: self.bounds
-                )
-            }
+            guard let length = self.length ?? self.range?.max ?? self.lengthMin else { return nil }
+            let former = TimeSample(
+                length,
+                isOver: self.lowerBound.map(!) ?? (self.ended == true && self.length != nil),
+                isCutShort: self.length == nil,
+                harnessDelay: self.harnessDelay ?? 0,
+                uncertainty: self.uncertainty ?? self.range.map { length &- $0.min }
+            )
+            return TimeSample(
+                bounds: self.bounds ?? former.bounds,
+                harnessDelay: self.harnessDelay ?? 0,
+                isCutShort: self.length == nil,
+                interimClaims: self.interimClaims ?? 0
+            )
         }
+    }
+
+    struct Service: Decodable {
+        var name: String
+        var elections: [Span]?
+        var leaderGaps: [Span]?
+    }
+
+    static func samples(of elections: [Span]?, gaps: [Span]?) -> [TimeSample] {
+        (elections ?? []).compactMap(\.wait) + (gaps ?? []).compactMap(\.wait?.withoutElection)
     }
 
     struct Restore: Decodable {
@@ -365,7 +411,7 @@ private struct VerdictFile: Decodable {
             return self.tookEffect ?? !isMissedDelay
         }
 
-        func sample(isBalanced: Bool) -> FaultSample {
+        func sample(isBalanced: Bool, _ resolution: Resolution?) -> FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
             sample.harnessDelays = self.harnessDelays
             sample.sharesFailedRequests = self.sharesFailedRequests
@@ -374,24 +420,18 @@ private struct VerdictFile: Decodable {
             let late = self.failedRequestsAfter5s
             sample.failedRequestsAfter5s = isBalanced ? late?.application : late?.clients
             let leadership = self.leadership
-            sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
-            sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader
+            if let bounds = leadership.election {
+                sample.add(bounds, as: .newLeader, resolution: resolution?.elections)
+            }
             sample.times[FaultMeasure.firstWrite.rawValue] = leadership.timeToFirstWrite
             sample.times[FaultMeasure.firstRead.rawValue] = leadership.timeToFirstRead
             sample.times[FaultMeasure.catchUp.rawValue] = self.catchUp
-            let length = self.writeOutage?.length == 0 ? nil : self.writeOutage?.length
-            if self.writeOutage?.ended == true {
-                sample.times[FaultMeasure.writeOutage.rawValue] = length
-            } else {
-                sample.unfinished[FaultMeasure.writeOutage.rawValue] = length
+            if let outage = self.writeOutage, outage.length != 0, let bounds = outage.wait?.bounds {
+                sample.add(bounds, as: .writeOutage, resolution: resolution?.writeOutages)
             }
             if self.otherFaultsInWriteOutage != nil || self.overlappingWriteOutage != nil {
                 sample.sharesWriteOutage = true
             }
-            var lowerEnds: [String: Int64] = [:]
-            lowerEnds[FaultMeasure.newLeader.rawValue] = leadership.range?.min
-            lowerEnds[FaultMeasure.writeOutage.rawValue] = self.writeOutage?.range?.min
-            if !lowerEnds.isEmpty { sample.lowerEnds = lowerEnds }
             sample.healedFirst = leadership.changed == false
             if let loss = leadership.lostAt, let time = leadership.timeToNewLeader,
                 let end = self.effective.to
@@ -414,6 +454,7 @@ private struct VerdictFile: Decodable {
     var caveats: [Caveat]?
     var elections: [Span]?
     var leaderGaps: [Span]?
+    var services: [Service]?
     var resolution: Resolution?
     var writeOutages: [Span]?
     var acknowledgedWrites: Int?

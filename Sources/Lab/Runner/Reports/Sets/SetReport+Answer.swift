@@ -184,9 +184,10 @@ extension SetReport {
     private func figure(_ measure: SetOverview.Measure, of variant: Int) -> String {
         guard let values = self.overview.measures[variant][measure] else { return "-" }
         switch measure {
-        case .failover, .latencyP50, .latencyP99:
+        case .failover:
             let least = self.overview.lowerEnds[variant][measure] ?? values
-            return SpanText.range(from: least.median, to: values.median)
+            return TimeResolution.fine.text(of: Bounds(least: least.median, most: values.median))
+        case .latencyP50, .latencyP99: return SpanText.rounded(values.median)
         case .failedRequests: return "\(Figures.fixed(Double(values.median) / 1e4, 1))%"
         case .needlessElections:
             let total = values.samples.reduce(0) { $0 + Int($1 / 1_000_000) }

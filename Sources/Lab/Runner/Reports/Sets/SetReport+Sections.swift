@@ -19,7 +19,7 @@ extension SetReport {
             variant.expectations.map {
                 [Cell(resultOf: .init($0))]
                     + [
-                        variant.name, "\($0.name)", "\($0.expected)", "\($0.observed)",
+                        variant.name, RunResult.Check($0).title, "\($0.expected)", "\($0.observed)",
                         $0.status == .inconclusive ? $0.statement : $0.evidence,
                     ]
                     .map {
@@ -64,8 +64,9 @@ extension SetReport {
             guard let times = row.measures[measure.rawValue] else { return Cell("-") }
             let least = row.lowerEnds?[measure.rawValue]
             func text(_ figure: KeyPath<Distribution, Int64>) -> String {
-                let ends = [least, times].compactMap { $0?[keyPath: figure] }
-                return ends.map(SpanText.seconds).distinct.joined(separator: " to ") + " s"
+                let most = times[keyPath: figure]
+                let bounds = Bounds(least: least?[keyPath: figure] ?? most, most: most)
+                return TimeResolution.fine.text(of: bounds)
             }
             return Cell(
                 text(\.median) + (times.count == row.count ? "" : " (\(times.count))"),
@@ -132,7 +133,7 @@ extension SetReport {
             }
             let limits = variant.expectations.map {
                 (
-                    "\($0.name) \($0.expected)",
+                    "\(RunResult.Check($0).title) \($0.expected)",
                     JUnitDocument.Result(.init($0), failure: $0.statement)
                 )
             }

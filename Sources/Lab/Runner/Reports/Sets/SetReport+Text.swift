@@ -100,7 +100,7 @@ extension SetReport {
                     return nil
                 }
                 return
-                    "With \(variant.name), the time to a new leader after \(row.fault) lies between \(least.text) and \(most.text) s (med/p90/max). Plots show the upper end."
+                    "With \(variant.name), the time to a new leader after \(row.fault) lies between \(least.text(.down)) and \(most.text(.up)) s (med/p90/max). Plots show the upper end."
             }
         }
     }
@@ -158,8 +158,12 @@ extension SetReport.Variant {
 }
 
 extension SetReport.Distribution {
-    fileprivate var text: String {
-        [self.median, self.p90, self.max].map(SpanText.seconds).joined(separator: "/")
+    /// The ends of a range are rounded outwards.
+    fileprivate func text(_ rule: FloatingPointRoundingRule) -> String {
+        [self.median, self.p90, self.max].map {
+            Figures.fixed((Double($0) / 1e7).rounded(rule) / 100, 2)
+        }
+        .joined(separator: "/")
     }
 }
 
@@ -167,8 +171,9 @@ extension SetReport.Row {
     fileprivate var cells: [String] {
         FaultMeasure.tabulated.map { measure in
             guard let times = self.measures[measure.rawValue] else { return "-" }
-            let mark = self.lowerEnds?[measure.rawValue] == nil ? "" : "<="
-            return mark + times.text + (times.count == self.count ? "" : " (\(times.count))")
+            let isRange = self.lowerEnds?[measure.rawValue] != nil
+            let text = isRange ? "<=" + times.text(.up) : times.text(.toNearestOrAwayFromZero)
+            return text + (times.count == self.count ? "" : " (\(times.count))")
         }
     }
 }

@@ -121,8 +121,9 @@ package struct SetReport: SetResult {
                     .sum
             )
         }
-        let pooled = TimeSamples(pooling: measured.map(\.timeSamples))
-        let results = self.set.limits.map { limit in
+        let results = self.set.limits.flatMap { limit in
+            Self.samples(of: measured, under: limit).map { (limit, $0) }
+        }.map { limit, pooled in
             let result = limit.result(of: pooled)
             return measured.isEmpty
                 ? result.undecided(
@@ -142,6 +143,20 @@ package struct SetReport: SetResult {
                 expectations: results
             )
         )
+    }
+
+    /// The pooled samples of some runs; for elections, those of each service apart.
+    private static func samples(of runs: [RunSample], under limit: PercentileLimit) -> [TimeSamples]
+    {
+        let services = runs.flatMap { $0.serviceSamples ?? [] }
+        guard limit.subject == .newLeaderWithin, !services.isEmpty else {
+            return [TimeSamples(pooling: runs.map(\.timeSamples))]
+        }
+        return services.map(\.service).distinct.map { name in
+            var pooled = TimeSamples(pooling: services.filter { $0.service == name })
+            pooled.service = name
+            return pooled
+        }
     }
 
     /// Pairs each variant with those that differ from it in the fewest settings.

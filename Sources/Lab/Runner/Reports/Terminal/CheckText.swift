@@ -46,7 +46,7 @@ package struct CheckText: Sendable {
         ]
         if self.isHeld {
             more.append(
-                ("expectations", .array(self.judgement.results.map(VerdictJSON.expectation)))
+                ("expectations", .array(self.judgement.result.checks.map(VerdictJSON.expectation)))
             )
         }
         let history = self.judgement.course.history

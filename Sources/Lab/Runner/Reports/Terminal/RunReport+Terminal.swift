@@ -1,9 +1,10 @@
-import Checkers
 import Assessments
+import Checkers
 package import Documents
 import Faults
 import Histories
 import LabEvents
+import ResultText
 import TerminalText
 import Timelines
 import Verdicts
@@ -13,7 +14,7 @@ extension RunReport {
     package func terminalSections(isDetailed: Bool) -> [Section] {
         let first = [
             EndpointWords(report: self)?.section,
-            OutageWords(report: self).terminalTable(isDetailed: isDetailed),
+            self.timeWords.terminalTable(isDetailed: isDetailed),
         ]
         guard !isDetailed else {
             return (first + self.figureSections + [self.findingsSection]).compactMap(\.self)
@@ -25,7 +26,7 @@ extension RunReport {
 
     /// The lines below the short table of faults, which explain its figures.
     package var tableNotes: [String] {
-        let words = OutageWords(report: self)
+        let words = self.timeWords
         guard words.terminalTable(isDetailed: false) != nil else { return [] }
         // The figures are a side issue if the data is wrong.
         guard self.outcome.violations.isEmpty else {
@@ -41,7 +42,7 @@ extension RunReport {
     /// Whether a violation's facts can stand for the tables, because these add only the figures of faults that worked.
     package var hasPlainTables: Bool {
         self.terminalSections(isDetailed: false).count == 1
-            && self.faults.allSatisfy { OutageWords.problem($0) == nil }
+            && self.faults.allSatisfy { $0.problem == nil }
     }
 
     /// Explains the columns of the failed requests; nil without that table.

@@ -268,6 +268,7 @@ package struct SetRunner: Sendable {
         if set.limits.isEmpty, set.runs.count > Self.soakLimits.samples {
             set.runs[set.runs.count - Self.soakLimits.samples - 1].faults = []
             set.runs[set.runs.count - Self.soakLimits.samples - 1].samples = nil
+            set.runs[set.runs.count - Self.soakLimits.samples - 1].serviceSamples = nil
             note("The times are those of the last \(Self.soakLimits.samples) runs.")
         }
     }

@@ -1,5 +1,3 @@
-package import Histories
-
 /// A figure of a run, which is known only to lie between two values.
 package struct Bounds: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
@@ -20,20 +18,27 @@ package struct Bounds: Sendable, Hashable, Codable {
         self.reasons = reasons
     }
 
+    package init(exactly value: Int64) { self.init(least: value, most: value) }
+
+    /// Whether nothing is known of it.
+    package var isUnknown: Bool { self.least <= 0 && self.most == nil }
+
     /// The comparison that decides every limit.
     package func status(under limit: Int64) -> RunStatus {
         if self.least > limit { return .violated }
         guard let most = self.most, most <= limit else { return .inconclusive }
         return .holds
     }
+}
 
-    /// The same figure without a lower bound.
-    package func lowered(because reason: UnknownReason) -> Bounds {
-        Bounds(least: 0, most: self.most, reasons: [reason.clause] + self.reasons)
-    }
-
-    /// The same figure without an upper bound.
-    func opened(because reason: UnknownReason) -> Bounds {
-        Bounds(least: self.least, most: nil, reasons: [reason.clause] + self.reasons)
+extension [Bounds] {
+    /// The bounds of the greatest of these figures.
+    package var maximum: Bounds {
+        let widest = self.max { ($0.most ?? .max) < ($1.most ?? .max) } ?? Bounds(least: 0, most: 0)
+        return Bounds(
+            least: self.map(\.least).max() ?? 0,
+            most: widest.most,
+            reasons: widest.reasons
+        )
     }
 }

@@ -1,0 +1,57 @@
+import Histories
+package import Results
+package import Timelines
+
+extension MeasuredPeriod {
+    fileprivate init(of event: some Interruption) {
+        self.init(event.time, bounds: event.bounds, wholeBounds: event.wholeBounds)
+        self.withoutQuorum = event.withoutQuorum
+        self.possiblyServed = event.unknown.flatMap(event.counted.parts).length
+        self.step = event.fault
+    }
+}
+
+extension OutageTime {
+    /// Leaves out the lab's delays, which take long to add up for an outage that many rows share.
+    package init(of outage: Outage) {
+        let (counted, start) = (outage.counted, outage.time.lowerBound)
+        self.init(
+            MeasuredPeriod(of: outage),
+            withQuorum: (counted.first?.lowerBound ?? start)..<(counted.last?.upperBound ?? start),
+            isClosed: outage.isClosed
+        )
+        self.forSomeKeys = outage.length(because: .someKeys)
+        self.whileClientsStarted = outage.length(because: .clientStart, .longClientStart)
+        self.withoutRequest = outage.length(because: .noRequest)
+        self.otherSteps = outage.otherFaults
+    }
+
+    init(of outage: Outage, in course: RunCourse) {
+        self.init(of: outage)
+        self.period.harnessDelay = course.harnessDelay(in: outage.time)
+    }
+}
+
+extension ElectionTime {
+    /// An election of the first service.
+    init(of election: Election, in course: RunCourse) {
+        self.init(of: election, in: nil, course)
+        self.term = election.term.flatMap { course.timeline.terms[$0] }
+        self.termOrNumber = election.term.flatMap(course.timeline.terms.termOrNumber)
+    }
+
+    init(of election: Election, in service: String?, _ course: RunCourse) {
+        var period = MeasuredPeriod(of: election)
+        period.harnessDelay = course.harnessDelay(in: election.time)
+        self.init(period, oldLeader: election.oldLeader, newLeader: election.newLeader)
+        self.service = service
+        self.term = election.term
+        self.termOrNumber = election.term
+        self.isSameTerm = election.isSameTerm
+        self.isInDoubt = election.isInDoubt
+        self.isCutShort = election.isCutShort
+        self.interimClaims = election.interimClaims
+        self.writeOutage = course.writes.longestGap(during: election).map(OutageTime.init)
+        self.readOutage = course.reads.longestGap(during: election).map(OutageTime.init)
+    }
+}

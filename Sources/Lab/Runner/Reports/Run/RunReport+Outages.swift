@@ -1,0 +1,37 @@
+import Faults
+import Histories
+import LabEvents
+import Results
+package import ResultText
+import Timelines
+import Verdicts
+
+extension RunReport {
+    package var timeWords: TimeWords { TimeWords(self.times) }
+
+    /// The interval in which a fault was in effect, or an operation in progress.
+    func effectiveTime(of fault: FaultRecord) -> String {
+        let start = fault.isOperation ? fault.requestedStart : fault.effectiveStart
+        return self.clock.window(start, fault.effectiveEnd)
+    }
+
+    /// Explains the figures of the outage table that a restore or a program affects.
+    package var outageNotes: [String] {
+        var notes: [String] = []
+        if self.history.program != nil, !self.clusterOutages.isEmpty {
+            let load = self.history.operations.isEmpty ? "" : " and the built-in workload"
+            notes.append(
+                "Elections and outages are those of the cluster\(load), not of your program."
+            )
+        }
+        if let gap = self.judgement.course.program.longestGap {
+            let length = SpanText.rounded(gap.length)
+            notes.append(
+                gap.isLast
+                    ? "Your program did not act in the last \(length) of the load."
+                    : "The longest time without an action of your program was \(length)."
+            )
+        }
+        return notes + self.timeWords.restoreNotes
+    }
+}
