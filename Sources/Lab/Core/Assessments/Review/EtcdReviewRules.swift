@@ -19,7 +19,7 @@ struct EtcdReviewRules: ReviewRules {
 
     func judgeData(_ evidence: ReviewEvidence, in draft: inout AnswerDraft) {
         draft.objections += [evidence.knownBugs?.evidence, evidence.objectionToRestarts]
-        draft.doubts.append(evidence.doubtOfKnownBugs)
+        draft.doubts += [evidence.doubtOfKnownBugs, evidence.doubtOfStorage]
     }
 
     func judgeUpgrade(_ evidence: ReviewEvidence, in draft: inout AnswerDraft) {
