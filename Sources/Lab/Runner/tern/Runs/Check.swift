@@ -183,10 +183,9 @@ struct CheckCommand: AsyncParsableCommand {
             }
             history.start(from: initial)
         }
-        let judgement = Judgement(of: history, held: try self.expectations(forImported: history))
-        guard let verdict = judgement.imported else {
-            preconditionFailure("\(judgement.model) has no summary for an imported history")
-        }
+        let expectations = try self.expectations(forImported: history)
+        let judgement = ImportedJudgement(of: history, held: expectations)
+        let verdict = judgement.verdict
         print(self.options.output == .json ? verdict.json : Screen.output.prose(verdict.text))
         throw ExitCode(judgement.status.exitCode)
     }
