@@ -39,24 +39,25 @@ public struct LeaderTracker: Sendable {
 
     /// The winner of the newest election while it still leads.
     ///
-    /// It has stopped leading when it is down, says so, or has lost its majority to members that no
-    /// longer follow it. A silent leader may still answer.
+    /// It has stopped leading when it is down or says so, or when a member has left it and the others that
+    /// answer are no majority. A silent leader may still answer.
     public var leader: String? {
         guard let leader = self.elected?.member, self.members.contains(leader) else { return nil }
-        var (down, deserted) = (0, 0)
+        var (absent, deserted) = (0, 0)
         for (member, answer) in zip(self.members, self.answers) {
             switch answer {
-            case .status(leader, _), .silent, nil: continue
+            case .status(leader, _), nil: continue
+            case .silent where member == leader: continue
             // A voter names no leader until the winner's first message arrives.
             case .status(nil, self.elected?.term)
             where member != leader && !self.informed.contains(member):
                 continue
             case .status: deserted += 1
-            case .down: down += 1
+            case .down, .silent: absent += 1
             }
             if member == leader { return nil }
         }
-        let hasMajority = (self.members.count - down - deserted) * 2 > self.members.count
+        let hasMajority = (self.members.count - absent - deserted) * 2 > self.members.count
         return deserted == 0 || hasMajority ? leader : nil
     }
 

@@ -37,6 +37,15 @@ import Testing
         #expect(self.seen == "none 5")
     }
 
+    @Test mutating func `a silent follower does not make up for one that has left`() {
+        self.tracker.take(.silent, from: "n2")
+        #expect(self.seen == "n1 4")
+        self.take("n3", follows: nil, in: 4)
+        #expect(self.seen == "none 4")
+        self.take("n2", follows: "n1", in: 4)
+        #expect(self.seen == "n1 4")
+    }
+
     @Test mutating func `voters that have not yet heard from the winner have not left it`() {
         self.take("n2", follows: "n2", in: 5)
         for member in ["n1", "n3"] { self.take(member, follows: nil, in: 5) }

@@ -9,10 +9,14 @@ import Verdicts
 
 /// The lab's times and failed requests, compared with what the simulator knows.
 @Suite struct MeasurementTests {
+    /// Their leaders return for a moment, or are hidden by another claimant.
+    private static let hardSeeds: [UInt64] = [92, 123, 214, 343, 400]
+
     /// `scripts/accept elections` asks for 500 seeds.
-    private static var seeds: Range<UInt64> {
+    private static var seeds: [UInt64] {
         let first = Environment.get("TERN_MEASURED_FIRST").flatMap { UInt64($0) } ?? 1
-        return first..<first + (Environment.get("TERN_MEASURED_SEEDS").flatMap { UInt64($0) } ?? 8)
+        let count = Environment.get("TERN_MEASURED_SEEDS").flatMap { UInt64($0) }
+        return Array(first..<first + (count ?? 8)) + (count == nil ? Self.hardSeeds : [])
     }
 
     /// A sync blocks the Raft loop of etcd as a pause does, but the lab sees no change of the process.

@@ -31,6 +31,8 @@ package struct Leaderships: LeaderEvidence {
     private static let defaultPatience: Int64 = 2_000_000_000
 
     private(set) var spans: [LeaderSpan] = []
+    /// The times in which a lost leader was named again, but served nothing before it was replaced; ascending.
+    private var silentReturns: [Range<Int64>] = []
 
     private let timeline: RunTimeline
     private let states: ClusterStates
@@ -92,11 +94,12 @@ package struct Leaderships: LeaderEvidence {
         }
         for (index, leader) in leaders.enumerated() {
             let limit = starts[(index + 1)...].first ?? end
-            self.spans += self.periods(
+            let (periods, silentReturn) = self.periods(
                 of: leader,
                 within: starts[index]..<max(starts[index], limit)
             )
-            .map {
+            if let silentReturn { self.silentReturns.append(silentReturn) }
+            self.spans += periods.map {
                 LeaderSpan(
                     time: $0,
                     member: leader.member,
@@ -142,7 +145,7 @@ package struct Leaderships: LeaderEvidence {
             return Vacancy(
                 election: election,
                 start: max(old.time.lowerBound, earliest),
-                claimed: claimed,
+                claimed: (claimed + self.silentReturns.parts(of: time)).merged,
                 sightings: claimed.map(\.lowerBound)
             )
         }
@@ -186,10 +189,13 @@ package struct Leaderships: LeaderEvidence {
         return max(previous.firstReport, responses.reduce(leader.firstReport, min))
     }
 
-    /// The parts of its term in which a member led.
+    /// The parts of its term in which a member led, and a last one in which it only may have.
     ///
     /// The first is never missing, but may be empty.
-    private func periods(of leader: Leadership, within term: Range<Int64>) -> [Range<Int64>] {
+    private func periods(
+        of leader: Leadership,
+        within term: Range<Int64>
+    ) -> (led: [Range<Int64>], silentReturn: Range<Int64>?) {
         let member = leader.member
         let death = self.timeline.death(of: member, after: leader.firstReport) ?? .max
         let unable =
@@ -212,15 +218,18 @@ package struct Leaderships: LeaderEvidence {
             let served = self.lastServed(by: leader, before: period.upperBound) ?? .min
             return served >= period.lowerBound && lost.contains(time: period.upperBound)
         }
+        var silentReturn: Range<Int64>?
         if let last = periods.last, last.upperBound < self.end,
             !lost.contains(time: last.upperBound)
         {
             let loss = self.loss(of: leader, noticedAt: last.upperBound, nextStart: term.upperBound)
             periods[periods.count - 1] = last.lowerBound..<max(last.lowerBound, loss)
+            if loss <= last.lowerBound, last.lowerBound > term.lowerBound { silentReturn = last }
         }
         let first =
             periods.first?.lowerBound == term.lowerBound ? [] : [term.lowerBound..<term.lowerBound]
-        return first + periods.filter { !$0.isEmpty || $0.lowerBound == term.lowerBound }
+        let others = periods.filter { !$0.isEmpty || $0.lowerBound == term.lowerBound }
+        return (first + others, silentReturn)
     }
 
     /// The time at which a leader was lost that no exit, pause or cut explains.

@@ -27,6 +27,8 @@ struct RoleClaims: LeaderEvidence {
     private let lags: [Int64: Int64]
     /// The times in which a running member claimed the role or may have, ascending.
     private var claimed: [Range<Int64>] = []
+    /// The times in which the claimant that counts was frozen, ascending.
+    private var frozen: [Range<Int64>] = []
     /// The starts of the claims that followed a time without any claimant.
     private var promotions: Set<Int64> = []
 
@@ -63,7 +65,9 @@ struct RoleClaims: LeaderEvidence {
             }
             let firstPoll = self.poll(before: report.time.lowerBound)
             self.claimed += self.awake(report.member, in: firstPoll.lowerBound..<stop)
-            for time in self.awake(report.member, in: starts[index]..<stop) {
+            let awake = self.awake(report.member, in: starts[index]..<stop)
+            self.frozen += awake.gaps(in: starts[index]..<stop)
+            for time in awake {
                 var span = report
                 span.time = time
                 // An exit or a freeze dates the end of a claim exactly.
@@ -112,7 +116,7 @@ struct RoleClaims: LeaderEvidence {
 
     /// The parts of a vacancy with a claimant, and all after writes resumed without one.
     ///
-    /// A member whose role command failed may have led, and ended the election unseen.
+    /// A member may have led unseen, because its role command failed or a frozen claimant hid its claim.
     private func unknownParts(of vacancy: Range<Int64>) -> [Range<Int64>] {
         let unseen = self.claimed.gaps(in: vacancy).compactMap { gap -> Range<Int64>? in
             let outage = self.outages.overlapping(gap).first {
@@ -122,7 +126,12 @@ struct RoleClaims: LeaderEvidence {
             else { return nil }
             return end..<vacancy.upperBound
         }
-        return (self.claimed.parts(of: vacancy) + unseen).filter { !$0.isEmpty }.merged
+        let hidden = self.frozen.parts(of: vacancy).compactMap { time -> Range<Int64>? in
+            let later = self.served[self.served.countInFront { $0.lowerBound < time.lowerBound }...]
+            guard let write = later.first, write.upperBound < time.upperBound else { return nil }
+            return write.upperBound..<vacancy.upperBound
+        }
+        return (self.claimed.parts(of: vacancy) + unseen + hidden).filter { !$0.isEmpty }.merged
     }
 
     private func continues(_ old: LeaderSpan, as new: LeaderSpan?) -> Bool {
@@ -172,10 +181,11 @@ struct RoleClaims: LeaderEvidence {
         return faults.first?.lowerBound ?? time
     }
 
-    /// The first evidence of a claim: its poll, or the end of a write outage since the poll before.
+    /// The first evidence of a claim: its poll, or the end of a write outage since the poll before, if the member ran then.
     private func start(of report: LeaderSpan, after previous: LeaderSpan?) -> Int64 {
         let poll = self.poll(before: report.time.lowerBound)
-        guard let previous, let outage = self.outages.overlapping(poll).last, outage.isClosed
+        guard let previous, let outage = self.outages.overlapping(poll).last, outage.isClosed,
+            self.states.state(at: outage.time.upperBound).isAwake(report.member)
         else { return poll.upperBound }
         return max(previous.time.lowerBound, min(outage.time.upperBound, poll.upperBound))
     }
@@ -249,15 +259,18 @@ extension ClusterStates.State {
 
     /// Whether cut links leave a member with fewer than half of the running voters, itself included.
     fileprivate func isInMinority(_ member: String) -> Bool {
-        2 * self.reach(of: member) < self.cluster.awake.count
+        self.isInMinority(member, among: self.cluster.members)
     }
 
-    /// The same with at most half.
+    /// The same among the members of any service.
+    func isInMinority(_ member: String, among peers: [String]) -> Bool {
+        let awake = peers.filter(self.isAwake)
+        return 2 * awake.count { self.cluster.hear(member, $0) } < awake.count
+    }
+
+    /// Whether they leave it with at most half of the running voters.
     fileprivate func lacksMajority(_ member: String) -> Bool {
-        2 * self.reach(of: member) <= self.cluster.awake.count
-    }
-
-    private func reach(of member: String) -> Int {
-        self.cluster.awake.count { self.cluster.hear(member, $0) }
+        let awake = self.cluster.awake
+        return 2 * awake.count { self.cluster.hear(member, $0) } <= awake.count
     }
 }

@@ -20,6 +20,7 @@ struct ServiceClaims {
         let voters = Set(timeline.voters.flatMap(\.members))
         let others = claims.ofMembers.filter { !$0.service.isEmpty && !voters.contains($0.member) }
         let failures = history.events(of: FailedPolls.self).map(\.event).filter { $0.before != nil }
+        let services = MemberServices(in: history)
         return Dictionary(grouping: others, by: \.service).sorted { $0.key < $1.key }.map {
             name,
             own in
@@ -28,6 +29,7 @@ struct ServiceClaims {
             }
             return ServiceClaims(
                 name,
+                members: timeline.members.map(\.name).filter { services.service(of: $0) == name },
                 claims: own,
                 unanswered: unanswered.merged,
                 states,
@@ -38,6 +40,7 @@ struct ServiceClaims {
 
     private init(
         _ name: String,
+        members: [String],
         claims: [LeaderClaim],
         unanswered: [Range<Int64>],
         _ states: ClusterStates,
@@ -79,5 +82,29 @@ struct ServiceClaims {
             )
             earliest = stop
         }
+        let known = self.vacancies.map(\.election.time).merged
+        for (index, claim) in claims.enumerated() {
+            let next = claims[(index + 1)...].first?.since ?? end
+            let stop = claim.hasEnded ? min(claim.until, next) : next
+            let cuts = states.periods(within: claim.since..<max(claim.since, stop)) {
+                $0.isInMinority(claim.member, among: members)
+            }
+            self.vacancies += cuts.flatMap(known.gaps).map { Self.doubt(about: claim, during: $0) }
+        }
+        self.vacancies.sort { $0.start < $1.start }
+    }
+
+    /// A claimant that is cut off from most of its peers may not lead, although it keeps its role.
+    private static func doubt(about claim: LeaderClaim, during time: Range<Int64>) -> Vacancy {
+        let election = Election(
+            oldLeader: claim.member,
+            newLeader: claim.member,
+            term: claim.term,
+            isSameTerm: true,
+            reusesTerm: false,
+            time: time,
+            error: RoleClaims.resolution
+        )
+        return Vacancy(election: election, start: time.lowerBound, claimed: [time])
     }
 }
