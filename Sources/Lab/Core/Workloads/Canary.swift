@@ -35,7 +35,7 @@ public struct Canary: CanarySource, Sendable {
         }
     }
 
-    /// The most writes, and the most reads, that may be open at one member.
+    /// The most writes, and the most reads, that may be open at one member before the canary slows down.
     public static let openMax = 128
     /// With more unread keys than this, the oldest is written again.
     private static let unreadMax = 64

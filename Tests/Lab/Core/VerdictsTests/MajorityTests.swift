@@ -8,7 +8,7 @@ import Verdicts
 /// Five members, whose leaders are killed one after the other and stay down.
 ///
 /// Every kill is followed by an election of 200 ms as long as three members are left; writes are tried
-/// every 100 ms for 20 s, and answered while somebody leads.
+/// at each every 100 ms for 20 s, and answered while somebody leads.
 private struct Kills {
     static let second: Int64 = 1_000_000_000
 
@@ -49,11 +49,11 @@ private struct Kills {
             lease: 0,
             wantsPrevious: false
         )
-        for tick in 0..<200 {
-            let time = Int64(tick) * Self.second / 10
+        for tick in 0..<1_000 {
+            let time = Int64(tick / 5) * Self.second / 10
             let id = self.history.invoke(
                 process: 0,
-                member: 4,
+                member: Int16(tick % 5),
                 label: 0,
                 transaction: Transaction(success: [step]),
                 at: time

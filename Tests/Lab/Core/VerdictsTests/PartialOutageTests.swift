@@ -67,7 +67,7 @@ import Verdicts
         #expect(self.results(of: afterAll) == [.violated, .inconclusive, .holds])
         #expect(
             afterAll.writes.outages.map { $0.length(because: .someKeys) / (100 * Self.millisecond) }
-                == [24]
+                == [25]
         )
     }
 

@@ -177,7 +177,7 @@ import Verdicts
     }
 
     @Test func `an upgrade with a long outage still says that both directions worked`() throws {
-        var run = Run(outage: 2_200..<4_800)
+        var run = Run(outage: 2_200..<4_800, hasCanary: true)
         run.steps = [("restart db1", .upgrade), ("restart db2", .downgrade)]
         try self.expect(run, .upgrade, .no, "Both the upgrade and the downgrade worked.")
     }

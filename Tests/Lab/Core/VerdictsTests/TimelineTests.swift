@@ -49,13 +49,13 @@ import Verdicts
     func `a maximum and a high percentile see the same slow writes`(limit: String) throws {
         let run = TimedRun { time, _ in
             guard time >= 10_000 else { return .write() }
-            return time % 900 == 0 ? .write(after: 880) : .unsent
+            return time % 900 < 60 ? .write(after: 880) : .unsent
         }
         #expect(try run.result(limit).status == .violated)
     }
 
     @Test func `a maximum also sees the gaps below the floor`() throws {
-        let run = TimedRun { time, _ in time % 900 == 0 ? .write(after: 880) : .unsent }
+        let run = TimedRun { time, _ in time % 900 < 60 ? .write(after: 880) : .unsent }
         #expect(run.gaps.isEmpty)
         #expect(try run.result("writeOutage=500ms").status == .violated)
         #expect(try run.result("writeOutage.p99=500ms").status == .inconclusive)
@@ -86,7 +86,7 @@ import Verdicts
             if (2_000..<6_000).contains(time) { return .unsent }
             return (6_000..<6_500).contains(time) ? .timeout : .write()
         }
-        #expect(try run.result("writeOutage=5s").observed.description == "501 ms to 4.52 s")
+        #expect(try run.result("writeOutage=5s").observed.description == "461 ms to 4.52 s")
     }
 
     @Test func `a signal that a member survives excludes no time after its own exit`() throws {

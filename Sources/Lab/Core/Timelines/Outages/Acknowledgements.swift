@@ -37,7 +37,7 @@ package struct Acknowledgements: Sendable {
         _ circumstances: Circumstances,
         leaderless: [Range<Int64>]
     ) {
-        let gaps = PartialOutages(of: wanted, in: requests).added(
+        let gaps = PartialOutages(of: wanted, in: requests, beside: search).added(
             to: search.gaps,
             during: search.load
         )

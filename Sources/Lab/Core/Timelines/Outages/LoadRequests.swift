@@ -26,7 +26,7 @@ struct LoadRequests: Sendable {
     /// The end of the workload, after which only the canary sends; nil if the history does not record it.
     let workloadEnd: Int64?
     private let expectedErrors: ExpectedErrors
-    private let timeline: RunTimeline
+    let timeline: RunTimeline
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
         // Another tool's history has no times, and therefore no outages.
@@ -69,12 +69,18 @@ struct LoadRequests: Sendable {
         return waits
     }
 
-    /// The times in which a member belonged to the cluster, and was not known to be down or paused.
+    /// Empty for the position of a request without a member.
+    func name(of member: Int16) -> String { member < 0 ? "" : self.history.members[Int(member)] }
+
     func runningTimes(of member: Int16) -> [Range<Int64>] {
-        let name = member < 0 ? "" : self.history.members[Int(member)]
+        self.runningTimes(ofMember: self.name(of: member))
+    }
+
+    /// The times in which a member belonged to the cluster, had an endpoint, and was not known to be down or paused.
+    func runningTimes(ofMember name: String) -> [Range<Int64>] {
         let spans = self.timeline.spans(of: name)
         guard !spans.isEmpty else { return [0..<Int64.max] }
-        return spans.filter { $0.state != .down && $0.state != .paused }.map(\.time).merged
+        return spans.filter { ![.down, .paused, .unobserved].contains($0.state) }.map(\.time).merged
     }
 
     /// Whether the workload sent a request to one of these.

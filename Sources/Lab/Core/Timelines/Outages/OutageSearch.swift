@@ -20,7 +20,7 @@ struct OutageSearch {
     /// A request that was acknowledged, failed or aborted.
     ///
     /// Other answers, such as a failed compare, show nothing.
-    private struct Attempt {
+    struct Attempt {
         /// From its call to its response, or to its timeout.
         var time: Range<Int64>
         var member: Int16
@@ -31,8 +31,6 @@ struct OutageSearch {
     private struct Route {
         /// In order of their calls.
         var attempts: [Attempt]
-        /// The times in which any of them was open.
-        var tried: [Range<Int64>]
         var running: [Range<Int64>]
     }
 
@@ -50,34 +48,30 @@ struct OutageSearch {
     private let routes: [Int16: Route]
     /// The times in which any attempt was open.
     let tried: [Range<Int64>]
-    /// The times in which the lab kept all attempts from a member.
-    private let clientStarts: [Range<Int64>]
-    private let timeout: Int64
+    private let pauses: RequestPauses
     /// Nil for serializable reads, which need no quorum.
     private let majority: MajorityTime?
 
     init(for wanted: OperationClass, in requests: LoadRequests, majority: MajorityTime) {
         let attempts = Self.attempts(of: wanted, in: requests)
+        let byMember = Dictionary(grouping: attempts, by: \.member)
         var routes: [Int16: Route] = [:]
-        for (member, own) in Dictionary(grouping: attempts, by: \.member) {
-            routes[member] = Route(
-                attempts: own,
-                tried: own.map(\.time).merged,
-                running: requests.runningTimes(of: member)
-            )
+        for (member, own) in byMember {
+            routes[member] = Route(attempts: own, running: requests.runningTimes(of: member))
         }
         self.routes = routes
         self.tried = attempts.map(\.time).merged
-        self.clientStarts =
-            requests.labWaits.flatMap { member, waits in
-                waits.flatMap((routes[member]?.tried ?? []).gaps)
-            }.filter { $0.count > LoadRequests.ordinaryPauseMax }.merged
-        self.timeout = requests.timeout
         self.majority = wanted == .serializableRead ? nil : majority
         let answers = attempts.filter(\.isAcknowledged)
             .sorted { $0.time.upperBound < $1.time.upperBound }
         let latencies = answers.map { Int64($0.time.count) }.sorted()
         self.floor = History.canaryInterval + 2 * (latencies.isEmpty ? 0 : latencies.percentile(50))
+        self.pauses = RequestPauses(
+            between: byMember,
+            in: requests,
+            floor: self.floor,
+            majority: self.majority
+        )
         guard let first = attempts.first, let last = attempts.last else { return }
         // The load lasts for as long as every member has a request to answer.
         let lastWaits = Dictionary(
@@ -137,8 +131,7 @@ struct OutageSearch {
             start: whole.lowerBound,
             isClosed: answer != nil,
             isOutage: whole.upperBound - firstTry > self.floor,
-            unknown: [UnknownTime(idle, idleReason)]
-                + self.unknown(in: time, endedBy: answer?.member)
+            unknown: [UnknownTime(idle, idleReason)] + self.pauses.unknown(in: whole, from: start)
         )
     }
 
@@ -153,43 +146,6 @@ struct OutageSearch {
         }
         let first = route.attempts[recent...].first { $0.time.upperBound > gap.lowerBound }
         return max(gap.lowerBound, min(answer.time.lowerBound, first?.time.lowerBound ?? .max))
-    }
-
-    /// Any request that hangs hides the store for one timeout, so only a longer pause may hide its service.
-    ///
-    /// The longest of the other pauses is the resolution of the gap's end.
-    private func unknown(in time: Range<Int64>, endedBy member: Int16?) -> [UnknownTime] {
-        let starts = self.clientStarts.parts(of: time)
-        let pauses = self.pauses(in: time, endedBy: member).flatMap(starts.gaps)
-        let long = pauses.filter { self.counted($0) > self.timeout }.merged
-        let resolution = pauses.flatMap(long.gaps).map(self.counted).reduce(
-            History.canaryInterval,
-            max
-        )
-        let end = max(time.lowerBound, time.upperBound - resolution)..<time.upperBound
-        return long.unknown(because: .noRequest) + [UnknownTime(end, .resolution)]
-            + starts.map {
-                UnknownTime($0, $0.count > self.timeout ? .longClientStart : .clientStart)
-            }
-    }
-
-    /// The parts of a gap in which a member that may have served had no request.
-    ///
-    /// That is the member that ended it. If none did, or while that one did not run, it is any running member.
-    private func pauses(in time: Range<Int64>, endedBy member: Int16?) -> [Range<Int64>] {
-        let route = member.flatMap { self.routes[$0] }
-        let own = route.map { Self.pauses(in: time, on: $0) } ?? []
-        let others = (route?.running.gaps(in: time) ?? [time]).flatMap { part in
-            self.routes.values.flatMap { Self.pauses(in: part, on: $0) }
-        }
-        return self.tried.gaps(in: time) + own + others
-    }
-
-    private static func pauses(in time: Range<Int64>, on route: Route) -> [Range<Int64>] {
-        guard let first = route.tried.first else { return [] }
-        // The member may have joined during the gap.
-        return route.tried.gaps(in: time.clamped(to: first.lowerBound..<Int64.max))
-            .flatMap(route.running.parts)
     }
 
     private func counted(_ time: Range<Int64>) -> Int64 {

@@ -1,67 +1,93 @@
 import Histories
 
-/// The times in which one key was not served while others were, as after the loss of a shard.
+/// The times in which some keys were not served while others were, as after the loss of a shard.
 ///
-/// The lab cannot tell whether an application needs that key, so they are unknown time of an outage.
+/// The lab cannot tell whether an application needs those keys, so they are unknown time of an outage.
+///
+/// With many keys, none is asked twice. So such a time is a series of failures, on any keys, that is too dense
+/// for the run's sporadic errors and spares the keys that are known to be served.
 struct PartialOutages {
-    /// The shortest such time, and the time around a request in which its member must serve others.
-    private static let margin: Int64 = 500_000_000
-    /// The longest pause between two requests of one series.
-    private static let pauseMax: Int64 = 1_000_000_000
+    private typealias Failure = KeyRequests.Failure
+
+    /// The shortest such time.
+    private static let margin = KeyRequests.margin
     /// Fewer requests may only have had bad connections.
-    private static let requestsMin = 3
+    private static let failuresMin = 3
+    /// A series may have begun or gone on unseen for so many of its median pauses, with a chance of 1 in 256.
+    private static let pausesUnseen: Int64 = 8
+    /// The accepted chance that sporadic errors make such a series somewhere in the run.
+    private static let chanceMax = 0.01
 
     private var times: [Range<Int64>] = []
 
-    /// Transactions have none, because they wait for each other's keys in a healthy system.
-    init(of wanted: OperationClass, in requests: LoadRequests) {
-        let history = requests.history
-        guard !history.subject.hasRevisions, !history.hasValueTransactions else { return }
-        let attempts = requests.sent.filter { history.operationClass($0) == wanted }
-        let served = Dictionary(grouping: attempts.filter { $0.outcome == .ok }, by: \.member)
-        let byKey = Dictionary(grouping: attempts) { history.valueSteps(of: $0).first?.key }
-        for (key, own) in byKey where key != nil {
-            let unserved = own.filter {
-                requests.hasFailed($0) || requests.wait(of: $0).count > Self.margin
-            }
-            let calls = Dictionary(grouping: unserved, by: \.member).flatMap { member, own in
-                Self.calls(of: own.map(requests.wait), amid: served[member] ?? [])
-            }.sorted()
-            let answers = own.filter { $0.outcome == .ok }.map { $0.ret..<$0.ret + 1 }.merged
-            let series = Self.series(of: unserved.map(requests.wait)).flatMap(answers.gaps)
-            self.times += series.filter {
-                $0.count > Self.margin && calls.count(in: $0) >= Self.requestsMin
-            }
-        }
-        self.times = self.times.merged
+    /// etcd has no shards.
+    init(of wanted: OperationClass, in requests: LoadRequests, beside search: OutageSearch) {
+        guard !requests.history.subject.hasRevisions,
+            let keys = KeyRequests(of: wanted, in: requests, beside: search)
+        else { return }
+        self.times = Self.times(in: keys.failures[...], of: keys, beside: search.gaps).merged
     }
 
-    /// The calls of a member's unserved requests for one key, as far as it served others meanwhile.
-    private static func calls(of waits: [Range<Int64>], amid served: [Operation]) -> [Int64] {
-        var calls = Set(waits.map(\.lowerBound).filter { self.hasAnswers(around: $0, in: served) })
-        // A client whose request hangs asks for other keys only after its timeout.
-        for (wait, next) in zip(waits, waits.dropFirst())
-        where wait.count > self.margin && next.lowerBound < wait.upperBound + self.margin {
-            let answer = served[served.countInFront { $0.call <= wait.lowerBound }...].first
-            if let answer, answer.ret <= next.lowerBound {
-                calls.formUnion([wait.lowerBound, next.lowerBound])
-            }
+    /// Divides failures at their longest pauses until each part is one series, or too short.
+    private static func times(
+        in failures: ArraySlice<Failure>,
+        of keys: KeyRequests,
+        beside gaps: [OutageSearch.Gap]
+    ) -> [Range<Int64>] {
+        guard failures.count >= self.failuresMin, let first = failures.first else { return [] }
+        var end = first.time.upperBound
+        let pauses = failures.dropFirst().map { failure in
+            defer { end = max(end, failure.time.upperBound) }
+            return max(0, failure.time.lowerBound - end)
         }
-        return Array(calls)
+        let time = first.time.lowerBound..<end
+        // Clients also fail for a moment at the edges of an ordinary outage.
+        let longestGap = gaps.overlapping(time).map { $0.time.clamped(to: time).count }.max() ?? 0
+        guard time.count - longestGap > self.margin else { return [] }
+        let unseen = max(self.margin, self.pausesUnseen * pauses.sorted().percentile(50))
+        let longest = pauses.max() ?? 0
+        let isOneSeries = longest <= 2 * unseen
+        if isOneSeries, self.isDense(failures.count, during: time, of: keys) {
+            // Errors that also hit the served keys have another cause, such as packet loss.
+            let share = Double(failures.count) / Double(keys.doubtful.count(in: time))
+            guard share > 2 * keys.failedShareOfServedKeys(in: time) else { return [] }
+            return [keys.unserved(around: time, of: failures, atMost: unseen)]
+        }
+        guard longest > 0 else { return [] }
+        let pauseMax = isOneSeries ? longest / 2 : max(longest / 2, 2 * unseen)
+        let starts = zip(failures.indices.dropFirst(), pauses).filter { $1 > pauseMax }.map(\.0)
+        return zip([failures.startIndex] + starts, starts + [failures.endIndex]).flatMap {
+            self.times(in: failures[$0..<$1], of: keys, beside: gaps)
+        }
     }
 
-    /// Whether a member served a request just before a moment, and another just after it.
-    private static func hasAnswers(around moment: Int64, in served: [Operation]) -> Bool {
-        let next = served.countInFront { $0.call <= moment }
-        guard let before = served[..<next].last, let after = served[next...].first else {
-            return false
+    /// Whether errors at one rate throughout the run would hardly gather so, by the ratio of the likelihoods.
+    private static func isDense(
+        _ count: Int,
+        during time: Range<Int64>,
+        of keys: KeyRequests
+    ) -> Bool {
+        let all = (requests: Double(keys.total.requests), failed: Double(keys.total.failed))
+        let inside = (requests: Double(keys.doubtful.count(in: time)), failed: Double(count))
+        let outside = (requests: all.requests - inside.requests, failed: all.failed - inside.failed)
+        let rate = all.failed / all.requests
+        guard inside.failed > rate * inside.requests else { return false }
+        let evidence = [inside, outside].filter { $0.failed > 0 }.map {
+            $0.failed * self.logarithm(of: $0.failed / (rate * $0.requests))
         }
-        return before.call > moment - self.margin && after.ret < moment + self.margin
+        // Any failure could have begun a series, and of any length.
+        let candidates = all.failed * all.requests / inside.requests
+        return evidence.reduce(0, +) > self.logarithm(of: candidates / self.chanceMax)
     }
 
-    private static func series(of waits: [Range<Int64>]) -> [Range<Int64>] {
-        let joined = waits.map { $0.lowerBound..<$0.upperBound + self.pauseMax }.merged
-        return joined.map { $0.lowerBound..<$0.upperBound - self.pauseMax }
+    /// The natural logarithm, for which a core has no library.
+    private static func logarithm(of value: Double) -> Double {
+        let ratio = (value.significand - 1) / (value.significand + 1)
+        let series = stride(from: 19.0, through: 1, by: -2).reduce(0.0) {
+            $0 * ratio * ratio + 1 / $1
+        }
+        let logarithmOfTwo = 0.693_147_180_559_945
+        return Double(value.exponent) * logarithmOfTwo + 2 * ratio * series
     }
 
     /// Adds these times to the gaps of all keys, and joins those that they overlap.
@@ -69,9 +95,6 @@ struct PartialOutages {
         var gaps = gaps
         for partial in self.times.parts(of: load) {
             let others = gaps.overlapping(partial)
-            // Clients also fail for a moment at the edges of an ordinary outage.
-            let longest = others.map { $0.time.clamped(to: partial).count }.max() ?? 0
-            guard partial.count - longest > Self.margin else { continue }
             // Another key was served at the end of each, even if the next began at once.
             let served = others.dropLast().map { $0.time.upperBound..<$0.time.upperBound + 1 }
             let unknown = others.map(\.time).gaps(in: partial) + served

@@ -1,17 +1,18 @@
 import Experiments
 import Histories
 import LabPlatform
+import Platform
 import Timelines
 import Verdicts
 import Workloads
 
 /// Sends the canary's requests to every route at fixed times, whether or not earlier ones were answered.
 actor CanaryClient {
-    /// A connection to one route, with the numbers of its open requests.
+    /// A connection to one route, with its open requests.
     private struct Connection {
         let store: LoadConnection
-        var writes = 0
-        var reads = 0
+        var writes: CanaryPace
+        var reads: CanaryPace
     }
 
     /// The time that the wait for the end of an outage adds to its limit, so that an excess is certain.
@@ -122,18 +123,22 @@ actor CanaryClient {
         // It is one more client, so the faults on the links of all clients reach it.
         var store = route.connect(self.session.experiment.clients, nil)
         store.isAlwaysBudgeted = true
-        self.connections[route.address] = Connection(store: store)
+        let pace = CanaryPace(
+            openMax: self.target.canaryOpenMax,
+            timeout: self.session.experiment.timeout.nanoseconds
+        )
+        self.connections[route.address] = Connection(store: store, writes: pace, reads: pace)
         return store
     }
 
     private func send(isWrite: Bool, to route: LoadRoute) async {
         let store = self.store(for: route)
-        let open = isWrite ? \Connection.writes : \Connection.reads
-        guard self.connections[route.address]?[keyPath: open] != self.target.canaryOpenMax else {
+        let pace = isWrite ? \Connection.writes : \Connection.reads
+        let now = self.recorder.clock.now
+        guard self.connections[route.address]?[keyPath: pace].begin(at: now) ?? false else {
             return
         }
-        self.connections[route.address]?[keyPath: open] += 1
-        defer { self.connections[route.address]?[keyPath: open] -= 1 }
+        defer { self.connections[route.address]?[keyPath: pace].end() }
 
         let request = self.recorder.intern {
             isWrite ? self.canary.write(symbols: &$0) : self.canary.read(symbols: &$0)

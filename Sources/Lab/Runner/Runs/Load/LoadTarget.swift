@@ -18,7 +18,7 @@ package protocol LoadTarget: Sendable {
     var backends: (any LoadTarget)? { get }
     /// Whether a healthy cluster serves through every route; otherwise one is enough at the end of a run.
     var servesOnEveryRoute: Bool { get }
-    /// The most writes, and the most reads, that the canary may have open on one route.
+    /// The most writes, and the most reads, that may be open on one route before the canary slows down.
     var canaryOpenMax: Int { get }
     /// Whether the protocol of the members has a request for the hash of their data.
     var canRequestHashes: Bool { get }
