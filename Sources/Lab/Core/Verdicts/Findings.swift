@@ -12,22 +12,46 @@ package struct Findings: Sendable {
     /// The violations and the doubts, apart from failed probes, which say nothing of the system.
     package let outcome: CheckOutcome
 
+    /// Combines checks whose findings have their positions already.
     package init(_ checks: [CheckResult]) {
+        func doubts(of checks: [CheckResult]) -> [Undecided] {
+            var seen: Set<Int> = []
+            return checks.flatMap { zip($0.doubts, $0.doubtPositions) }
+                .filter { seen.insert($1).inserted }.map(\.0)
+        }
         let checks = checks.sorted { $0.claim < $1.claim }
         self.checks = checks
         self.status = checks.reduce(.holds) { $0.combined(with: $1.status) }
         self.expectations = checks.compactMap(\.expectation)
-        self.doubts = checks.flatMap(\.doubts).distinct
+        self.doubts = doubts(of: checks)
         self.outcome = CheckOutcome(
             violations: checks.flatMap(\.violations),
-            undecided: checks.filter { $0.claim != .probesPassed }.flatMap(\.doubts).distinct
+            undecided: doubts(of: checks.filter { $0.claim != .probesPassed })
         )
     }
 
-    /// The doubts of one check.
-    func doubts(about claim: CheckResult.Claim) -> [Undecided] {
-        self.checks.first { $0.claim == claim }?.doubts ?? []
+    /// Gives each finding a position, by which all later code knows it; equal doubts share one.
+    init(numbering checks: [CheckResult]) {
+        let checks = checks.sorted { $0.claim < $1.claim }
+        let violations = checks.flatMap(\.violations)
+        let positions = Dictionary(
+            uniqueKeysWithValues: zip(checks.flatMap(\.doubts).distinct, 0...)
+        )
+        self.init(
+            checks.map { check in
+                var numbered = check
+                numbered.doubtPositions = check.doubts.compactMap { positions[$0] }
+                numbered.stated = (
+                    check.expectation?.violation.flatMap(violations.firstIndex),
+                    check.expectation?.doubt.flatMap { positions[$0] }
+                )
+                return numbered
+            }
+        )
     }
 
-    func adding(_ checks: [CheckResult]) -> Findings { Findings(self.checks + checks) }
+    /// The result of one check; nil if it has not run.
+    subscript(claim: CheckResult.Claim) -> CheckResult? { self.checks.first { $0.claim == claim } }
+
+    func adding(_ checks: [CheckResult]) -> Findings { Findings(numbering: self.checks + checks) }
 }

@@ -27,9 +27,12 @@ extension Judgement {
 
     /// A violated run does not list its doubts, but a unit that gave up may explain its violation.
     private var startLimitFacts: [String] {
-        guard self.status == .violated else { return [] }
-        let stated = self.results.compactMap(\.doubt)
-        return self.findings.doubts(about: .unitsKeptStarting).filter { !stated.contains($0) }
-            .map(\.sentence)
+        guard self.status == .violated, let check = self.findings[.unitsKeptStarting] else {
+            return []
+        }
+        let stated = self.findings.checks.map(\.stated.doubt)
+        return zip(check.doubts, check.doubtPositions).filter { !stated.contains($1) }.map(
+            \.0.sentence
+        )
     }
 }

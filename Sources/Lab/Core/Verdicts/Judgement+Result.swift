@@ -9,19 +9,19 @@ extension Judgement {
     /// The verdict and its evidence as plain values.
     package var result: RunResult {
         let (violations, doubts) = (self.outcome.violations, self.undecided)
-        let failedProbes = self.findings.doubts(about: .probesPassed)
+        let failedProbes = self.findings[.probesPassed]?.doubtPositions ?? []
         let words = VerdictText(history: self.course.history, checks: self.checks)
         let reasons = self.reasons
         var result = RunResult(status: self.status, headline: reasons[0])
         result.summary = Array(reasons.dropFirst())
-        result.checks = self.results.map { expectation in
+        result.checks = self.findings.checks.compactMap { found in
+            guard let expectation = found.expectation else { return nil }
             var check = RunResult.Check(expectation, scope: self.scope)
-            check.violation = expectation.violation.flatMap(violations.firstIndex)
-            check.doubt = expectation.doubt.flatMap(doubts.firstIndex)
+            (check.violation, check.doubt) = found.stated
             return check
         }
         result.violations = violations.map { .init($0, witnessLines: words.evidence(of: $0)) }
-        result.doubts = doubts.map { .init($0, isOfProbe: failedProbes.contains($0)) }
+        result.doubts = doubts.enumerated().map { .init($1, isOfProbe: failedProbes.contains($0)) }
         result.explanations = self.explanations.map(self.explanation)
         result.remarks = self.remarksWithKinds
         result.caveats = self.caveats.map(\.sentence)

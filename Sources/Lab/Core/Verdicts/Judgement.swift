@@ -107,7 +107,7 @@ package final class Judgement: Sendable {
         self.checks = checks
         self.restores = restores
         self.findings = Findings(
-            course.probeChecks + [CheckResult(.nothingKnown, outcome)] + expectations
+            numbering: course.probeChecks + [CheckResult(.nothingKnown, outcome)] + expectations
         )
         self.orderCheck = .linearizable
         self.scope = ExpectationResult.Scope()

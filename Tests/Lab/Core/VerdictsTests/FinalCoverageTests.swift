@@ -160,7 +160,7 @@ import Verdicts
         try script.proveProgress()
         let progress = try script.progress()
         #expect(progress.status == .holds)
-        #expect(progress.evidence == "1 client, 1 kind of request not tested again: \"incr\"")
+        #expect(progress.evidence == "1 client, 1 kind of request not seen to work again: \"incr\"")
     }
 
     @Test(arguments: [(8, RunStatus.holds), (30, .inconclusive)])

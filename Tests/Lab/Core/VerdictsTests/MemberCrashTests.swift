@@ -228,6 +228,24 @@ import Verdicts
         #expect(verdict.undecided.map(\.reason).contains(.environment) == isUndecided)
     }
 
+    @Test func `an interruption that the member does not blame excuses no crash`() throws {
+        let event = InterruptedCallEvent(member: "n1").event(at: 4_500_000_000)
+        let verdict = try self.judge(
+            .segfault,
+            0...5,
+            under: "clock n2 +1s",
+            beside: [event],
+            system: "toy"
+        )
+        #expect(verdict.outcome.violations.count == 1)
+    }
+
+    @Test func `an unusual error of a disk excuses no crash long after it`() throws {
+        let error = ProbeResult(phase: .after, name: "disk n1", passed: true, mark: .unusualError)
+        let verdict = try self.judge(.segfault, 0...50, under: "full-disk n1", probes: [error])
+        #expect(verdict.outcome.violations.count == 1)
+    }
+
     @Test(arguments: [("n1", 0), ("n2", 1)])
     func `a jump that missed a part of one member excuses no other`(
         missed: String,

@@ -66,17 +66,24 @@ import Verdicts
     }
 
     @Test(arguments: Run.allCases)
-    func `one word for every finding changes no status`(_ run: Run) {
-        let checks = run.judgement.findings.checks
-        let reworded = checks.map { check in
+    func `one word for every finding changes no status, and merges no findings`(_ run: Run) {
+        let judgement = run.judgement
+        let checks = judgement.findings.checks.map { check in
             var check = check
             check.expectation?.sentence = "word"
             for index in check.violations.indices { check.violations[index].sentence = "word" }
             for index in check.doubts.indices { check.doubts[index].sentence = "word" }
             return check
         }
-        #expect(reworded.map(\.status) == checks.map(\.status))
-        #expect(Findings(reworded).status == run.status)
+        let result = judgement.result
+        let reworded = Judgement(judgement, findings: Findings(checks)).result
+        #expect(reworded.status == run.status)
+        #expect(reworded.checks.map(\.status) == result.checks.map(\.status))
+        #expect(reworded.checks.map(\.violation) == result.checks.map(\.violation))
+        #expect(reworded.checks.map(\.doubt) == result.checks.map(\.doubt))
+        #expect(reworded.violations.map(\.kind) == result.violations.map(\.kind))
+        #expect(reworded.doubts.map(\.reason) == result.doubts.map(\.reason))
+        #expect(reworded.remarks.map(\.kind) == result.remarks.map(\.kind))
     }
 
     /// A renderer that compared sentences would print equal ones less often than different ones.

@@ -40,6 +40,10 @@ package struct CheckResult: Sendable {
     /// What it could not examine or decide.
     package var doubts: [Undecided]
     package var remarks: [Remark]
+    /// The position of each of its doubts among those of the run; see `Findings.init(numbering:)`.
+    var doubtPositions: [Int] = []
+    /// The positions among those of the run of the violation and the doubt that its expectation states.
+    var stated: (violation: Int?, doubt: Int?) = (nil, nil)
 
     init(
         _ claim: Claim,

@@ -125,7 +125,7 @@ struct CrashReview {
                 "\(member) exited at \(self.course.clock.moment(time)), when losses or delays may have cut it off; see logs/\(member).log."
             )
             self.name(crash, at: time, because: "it may have been cut off")
-        } else if let step = self.misleadingStep(of: member, before: time) {
+        } else if let step = self.misleadingStep(of: member, before: time, seen) {
             self.outcome.doubt(
                 .environment,
                 "\(member) ended with \(crash.exitText) after \"\(step.fault)\", which differed from a real one."
@@ -164,15 +164,30 @@ struct CrashReview {
     }
 
     /// For example, a timer that stayed on the true clock can fire at once, as no real jump would make it.
-    private func misleadingStep(of member: String, before time: Int64) -> FaultRecord? {
-        self.course.faults.first { $0.mayHaveMisled(member) && $0.requestedStart <= time }
+    ///
+    /// An unusual error of a disk counts only for as long as any other would.
+    private func misleadingStep(
+        of member: String,
+        before time: Int64,
+        _ seen: ExitCircumstances
+    ) -> FaultRecord? {
+        self.course.faults.first {
+            $0.mayHaveMisled(member) && $0.requestedStart <= time
+                && ($0.fault.has(.shiftsClocks) || seen.situations.contains(.diskError))
+        }
     }
 
     /// An intercepted call can fail with EINTR, even one that the kernel never interrupts.
+    ///
+    /// Most interrupted calls are simply repeated, so the member must also have named that error.
     private func followsInterruption(_ crash: MemberCrash, at time: Int64) -> Bool {
-        self.interruptions[crash.member, default: []].contains {
+        let wasInterrupted = self.interruptions[crash.member, default: []].contains {
             $0.time >= crash.startedAt ?? .min && Self.interruptionOffsets.contains($0.time - time)
         }
+        return wasInterrupted
+            && crash.log.contains {
+                $0.contains("EINTR") || $0.lowercased().contains("interrupted system call")
+            }
     }
 
     /// Adds a remark on a panic or a signal that is no violation, and with `always` on an error status too.

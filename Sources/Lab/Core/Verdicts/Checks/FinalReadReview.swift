@@ -70,7 +70,9 @@ struct FinalReadReview {
                 "\(member) served at first, but its final read ends with \"\(error)\"."
             if self.course.faults.haveDamaged(member, at: last.call) {
                 remarks.append("\(failure) That is allowed, because the lab had damaged its files.")
-            } else if self.model.countsLostWrites || reads.count(where: { $0.outcome != .ok }) > 2 {
+            } else if self.model.countsLostWrites
+                || Self.wasRepeated(last, among: reads, in: history)
+            {
                 let remedy = "Read logs/\(member).log, or raise clientTimeout if it is only slow."
                 doubts.append(Undecided(.noFinalRead, "\(failure) \(remedy)"))
             } else {
@@ -81,6 +83,15 @@ struct FinalReadReview {
             }
         }
         return (doubts, remarks)
+    }
+
+    private static func wasRepeated(
+        _ read: Operation,
+        among reads: [Operation],
+        in history: History
+    ) -> Bool {
+        let key = history.valueSteps(of: read).first?.key
+        return reads.count { history.valueSteps(of: $0).first?.key == key } > 2
     }
 
     private var idleNewMember: Undecided? {

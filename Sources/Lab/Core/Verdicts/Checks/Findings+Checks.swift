@@ -18,14 +18,15 @@ extension Findings {
             .map(operations.weighed)
         let finalReads = FinalReadReview(of: course, model: model)
         var findings = Findings(
-            course.ownChecks + course.memberChecks + [
-                CheckResult(.nothingKnown, known), operations.result, finalReads.result,
-                LeaderReview(course: course).result(beside: results),
-                CheckResult(
-                    .holdersWereExclusive,
-                    violations: [expectations.exclusive ? course.exclusivity.violation : nil]
-                ),
-            ]
+            numbering:
+                course.ownChecks + course.memberChecks + [
+                    CheckResult(.nothingKnown, known), operations.result, finalReads.result,
+                    LeaderReview(course: course).result(beside: results),
+                    CheckResult(
+                        .holdersWereExclusive,
+                        violations: [expectations.exclusive ? course.exclusivity.violation : nil]
+                    ),
+                ]
         )
         findings = findings.adding([finalReads.addedMembers(after: findings)])
 

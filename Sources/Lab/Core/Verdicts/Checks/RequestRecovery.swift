@@ -96,7 +96,7 @@ package struct RequestRecovery {
     /// The kinds that the claim of progress leaves out; nil if it covers all.
     var omission: Evidence? {
         guard !self.pending.isEmpty else { return nil }
-        let rest = "of request not tested again: \(Self.names(self.pending))"
+        let rest = "of request not seen to work again: \(Self.names(self.pending))"
         return Evidence(self.pending.count, "kind \(rest)", plural: "kinds \(rest)")
     }
 

@@ -11,8 +11,8 @@ extension ExpectationResult {
         guard self.name == .progress else { return self }
         let objection =
             findings.outcome.undecided.first { [.noRecovery, .faultNotHealed].contains($0.reason) }
-            ?? findings.doubts(about: .finalReadsSucceeded).first
-            ?? findings.doubts(about: .probesPassed).first { $0.reason == .faultNotHealed }
+            ?? findings[.finalReadsSucceeded]?.doubts.first
+            ?? findings[.probesPassed]?.doubts.first { $0.reason == .faultNotHealed }
         return objection.map { Self.undecided($0).named(self.name) } ?? self
     }
 }

@@ -55,10 +55,14 @@ struct FinalAnswers {
         func attemptsThrough(_ member: String) -> [Operation] {
             attempts.filter { $0.member >= 0 && history.members[Int($0.member)] == member }
         }
+        // After a failed recovery, the lab does not wait for `finalTimeout`.
+        let hasRecovered = !history.events(of: Undecided.self).contains {
+            $0.event.reason == .noRecovery
+        }
         func failure(_ attempt: Operation?, remedy: String) -> Undecided {
             guard let attempt else { return Self.earlyEnd }
             let words = Self.words(for: attempt, of: request, in: history)
-            return Undecided(.noFinalRead, "\(words) \(remedy)")
+            return Undecided(.noFinalRead, hasRecovered ? "\(words) \(remedy)" : words)
         }
         guard attempts.contains(where: { $0.outcome == .ok }) else {
             return failure(

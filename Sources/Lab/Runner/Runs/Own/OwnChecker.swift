@@ -74,7 +74,9 @@ package struct OwnChecker: Sendable {
             "\(directory)/operations.jsonl", "\(directory)/logs/checker.log"
         )
         var text: [UInt8] = []
-        for id in history.operations.indices {
+        // The final answers cannot show the requests that the lab sent after them.
+        let last = history.operations.lastIndex { history.labLabel(of: $0) == History.finalLabel }
+        for id in history.operations.indices where id <= last ?? .max {
             guard let line = history.ownOperation(id, hidingOutcome: hidingOutcomes) else {
                 continue
             }

@@ -6,7 +6,7 @@ import LabEvents
 import Timelines
 import Verdicts
 
-/// The end of a run with an own workload: last requests of the generator, and then the final ones through each member.
+/// The end of a run with an own workload: a write, the final requests through each member, and each kind of request again.
 struct OwnFinale {
     private static let attempts = 3
     private static let pause = Duration.milliseconds(300)
@@ -30,11 +30,18 @@ struct OwnFinale {
 
     func run(awaitingMembers catchUp: FinalCatchUp?) async throws {
         // The checker must see these writes in the final answers.
-        if !self.session.board.endsEarly {
-            await self.proveProgress()
-            if self.session.hasRecovered { await self.repeatPendingKinds() }
-        }
+        if !self.session.board.endsEarly { await self.proveProgress() }
         try await catchUp?.run()
+        await self.sendFinalRequests()
+        // Before the final requests, so many writes could hide a lost one.
+        if !self.session.board.endsEarly, self.session.hasRecovered {
+            await self.repeatPendingKinds()
+        }
+        for client in self.clients { await client.shutdown() }
+        try Task.checkCancellation()
+    }
+
+    private func sendFinalRequests() async {
         let requests = self.generator.workload.final
         let wait = self.session.board.beginWait(for: "the final requests")
         defer { self.session.board.end(wait) }
@@ -43,8 +50,6 @@ struct OwnFinale {
             // No finding counts without this answer, so the other requests would only take time.
             guard await self.send(request) else { break }
         }
-        for client in self.clients { await client.shutdown() }
-        try Task.checkCancellation()
     }
 
     private func proveProgress() async {

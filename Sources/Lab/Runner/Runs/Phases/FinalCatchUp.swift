@@ -33,6 +33,8 @@ struct FinalCatchUp: Sendable {
             for check in checks { check.cancel() }
         }
         try Task.checkCancellation()
+        // A run that ends early has not given its members their time.
+        guard !self.session.board.endsEarly else { return }
         let passed = zip(members, obstacles).filter { $1 == nil }.map(\.0)
         self.session.recorder.record(FinalCatchUpEvent(members: passed))
         for case (let member, let obstacle?) in zip(members, obstacles) {
