@@ -207,6 +207,7 @@ import Testing
 
     @Test func `a kind of request that never works again is found after the load`() async throws {
         let shell = try await self.shell(
+            workload: "final: [{op: total, readOnly: true}]",
             keys: "schedule: [{at: 1500ms, fault: pause db1}]",
             step: #"print('{"op": "incr"}')"#
         )
@@ -218,6 +219,10 @@ import Testing
         )
         let result = try await shell.ternWithoutRoot("run try.yaml --out run")
         self.expect(result, 2, #"The request "incr" worked at first"#)
+        // The repeated requests follow the final ones, so the checker sees only the lab's one write before those.
+        let operations = try Files.readText(shell.path("run/operations.jsonl")).split(separator: "\n")
+        #expect(operations.last?.contains(#""op":"total""#) == true)
+        #expect(operations.suffix(20).contains { $0.contains(#""phase":"load""#) })
     }
 
     @Test func `the checker's files and another checker's report describe the real outcomes`()
