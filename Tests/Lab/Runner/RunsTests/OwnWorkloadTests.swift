@@ -219,10 +219,11 @@ import Testing
         )
         let result = try await shell.ternWithoutRoot("run try.yaml --out run")
         self.expect(result, 2, #"The request "incr" worked at first"#)
-        // The repeated requests follow the final ones, so the checker sees only the lab's one write before those.
-        let operations = try Files.readText(shell.path("run/operations.jsonl")).split(separator: "\n")
-        #expect(operations.last?.contains(#""op":"total""#) == true)
-        #expect(operations.suffix(20).contains { $0.contains(#""phase":"load""#) })
+        // The repeated requests follow the final ones, and the checker does not get them.
+        let history = try Files.readText(shell.path("run/history.jsonl")).split(separator: "\n")
+        #expect(history.last { $0.contains(#""type":"invoke""#) }?.contains("probe") == true)
+        let input = try Files.readText(shell.path("run/operations.jsonl")).split(separator: "\n")
+        #expect(input.last?.contains(#""op":"total""#) == true)
     }
 
     @Test func `the checker's files and another checker's report describe the real outcomes`()
