@@ -14,6 +14,7 @@ import Verdicts
         {"type":"event","time":40,"event":"logMatch","member":"n2","text":"became leader","line":"n2 became leader"}
         {"type":"event","time":50,"event":"logMatch","member":"n2","text":"term [0-9]+","pattern":"yes","line":"term 3"}
         {"type":"event","time":60,"event":"logSkip","member":"n1","text":"term [0-9]+","cause":"longLine"}
+        {"type":"event","time":65,"event":"phase","name":"final"}
         {"type":"event","time":70,"event":"logSearch","lines":9}
         {"type":"event","time":70,"event":"end"}
 
@@ -42,6 +43,11 @@ import Verdicts
 
     @Test func `a required line from before the load does not count`() throws {
         let text = Self.sample.replacing(#""time":40"#, with: #""time":9"#)
+        #expect(try self.statuses(of: text) == [.holds, .inconclusive])
+    }
+
+    @Test func `a required line from the shutdown does not count`() throws {
+        let text = Self.sample.replacing(#""time":50"#, with: #""time":66"#)
         #expect(try self.statuses(of: text) == [.holds, .inconclusive])
     }
 

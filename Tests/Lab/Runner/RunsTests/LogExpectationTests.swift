@@ -83,6 +83,15 @@ import Testing
         #expect(strings.last == "ERROR raft: x")
     }
 
+    @Test func `a pattern is still searched after a line that is too long`() async throws {
+        let shell = try await self.shell(
+            expecting: "forbiddenLogs: [{pattern: '^broken$'}]",
+            after: "printf %01200000d 0; sleep 1; echo 1; echo broken"
+        )
+        let result = try await shell.ternWithoutRoot("run try.yaml --out run")
+        #expect(result.status == 1, "\(self.words(of: result))")
+    }
+
     @Test func `a text may ask for a colour`() {
         #expect(LogLines(Data("a \u{1B}[31mb\n".utf8)).excerpt(around: "\u{1B}[31m") != nil)
     }

@@ -33,7 +33,7 @@ struct ForbiddenLogChecker: Checker {
     }
 }
 
-/// Whether each of some texts was logged after the load began.
+/// Whether each of some texts was logged between the start of the load and the end of the run.
 ///
 /// A missing one shows only that the run did not reach its subject.
 struct RequiredLogChecker: Checker {
@@ -46,8 +46,8 @@ struct RequiredLogChecker: Checker {
         if let skip = course.history.firstSkip(among: missing) { return .undecided(skip.sentence) }
         let list = missing.map(\.phrase).joined(separator: " or ")
         let matches = course.history.events(of: LogMatchEvent.self)
-        let time =
-            matches.contains { missing.contains($0.event.text) } ? " after the load began" : ""
+        let wasLoggedOutside = matches.contains { missing.contains($0.event.text) }
+        let time = wasLoggedOutside ? " after the load began and before the run ended" : ""
         return .undecided(
             "No member was seen to log \(list)\(time), so the run may not have tested what it should."
         )
@@ -55,12 +55,18 @@ struct RequiredLogChecker: Checker {
 }
 
 extension History {
-    /// The texts that no member was seen to log after the load began.
+    /// The texts that no member was seen to log from the start of the load to the last phase or operation.
+    ///
+    /// Later lines may come from the lab's shutdown of the members.
     package func unlogged(among texts: [LogText]) -> [LogText] {
-        guard let load = self.events(of: RunPhase.self).first(where: { $0.event == .load }) else {
-            return texts
+        let phases = self.events(of: RunPhase.self)
+        guard let load = phases.first(where: { $0.event == .load }) else { return texts }
+        let end = self.operations.reduce(phases.last?.time ?? load.time) {
+            max($0, $1.isOpen ? $1.call : $1.completion)
         }
-        let matches = self.events(of: LogMatchEvent.self).filter { $0.time >= load.time }
+        let matches = self.events(of: LogMatchEvent.self).filter {
+            $0.time >= load.time && $0.time <= end
+        }
         let seen = Set(matches.map(\.event.text))
         return texts.filter { !seen.contains($0) }
     }

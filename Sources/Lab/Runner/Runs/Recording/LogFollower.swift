@@ -12,8 +12,10 @@ package struct LogFollower {
     private var rest = Data()
     /// Whether a part may have been missed, because the log rotated twice between two reads or was unreadable.
     package private(set) var isIncomplete = false
-    /// Whether a line has been passed on in parts.
-    package private(set) var hasSplitLine = false
+    /// Whether `rest` lacks the start of its line.
+    private var isRestSplit = false
+    /// Whether the first and the last of the latest lines are only parts of a line.
+    package private(set) var isSplit = (first: false, last: false)
 
     package init(path: String) { self.path = path }
 
@@ -37,8 +39,11 @@ package struct LogFollower {
         }
         text += self.readToEnd(of: self.file)
         let end = text.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? text.startIndex
+        self.isSplit = (first: self.isRestSplit, last: false)
+        if end > text.startIndex { self.isRestSplit = false }
         if isFinal || text[end...].count > Self.lineBytesMax {
-            if !isFinal { self.hasSplitLine = true }
+            self.isSplit.last = !isFinal
+            self.isRestSplit = !isFinal
             self.rest = isFinal ? Data() : Data(text.suffix(Self.overlapBytes))
             return text
         }

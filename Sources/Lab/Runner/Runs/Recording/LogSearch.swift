@@ -85,11 +85,11 @@ struct LogSearch {
     {
         guard !lines.isEmpty else { return nil }
         // A part of a line can lack a match of the whole line, or have one that the whole lacks.
-        if self.logs[index].follower.hasSplitLine {
-            self.skip(text, inLog: index, because: .longLine)
-            return nil
-        }
-        switch self.patterns[text]?.search(lines) {
+        let isSplit = self.logs[index].follower.isSplit
+        let whole = Array(lines.dropFirst(isSplit.first ? 1 : 0).dropLast(isSplit.last ? 1 : 0))
+        if whole.count < lines.count { self.skip(text, inLog: index, because: .longLine) }
+        guard !whole.isEmpty else { return nil }
+        switch self.patterns[text]?.search(whole) {
         case .found(let line, let range): return LogLines.excerpt(around: range, in: line)
         case .absent: return nil
         case .tooCostly, nil:
