@@ -33,6 +33,19 @@ import Testing
         #expect(stale.output.contains("line 3"))
     }
 
+    @Test func `a history that is invalid only by its times is unknown`() async throws {
+        let lines = [
+            "{:process 0, :type :invoke, :f :write, :value 1, :time 10}",
+            "{:process 0, :type :ok, :f :write, :value 1, :time 11}",
+            "{:process 0, :type :invoke, :f :read, :value nil, :time 90}",
+            "{:process 0, :type :ok, :f :read, :value 1, :time 91}",
+            "{:process 1, :type :invoke, :f :write, :value 2, :time 30}",
+            "{:process 1, :type :ok, :f :write, :value 2, :time 31}",
+        ]
+        let result = try await self.check(lines, format: "jepsen")
+        #expect(result.status == 2 && result.output.contains("contradict"), "\(result.output)")
+    }
+
     @Test func `a log that Windows saved again has the same verdict`() async throws {
         let lines = Self.write + ["1\t:invoke\t:read\tnil", "1\t:ok\t:read\t1"]
         let text = "\u{FEFF}" + lines.map { "INFO  jepsen.util - \($0)\r\n" }.joined()

@@ -34,6 +34,13 @@ package struct ImportedVerdict {
 
     private var ignoredFields: [String] { self.history.imported?.ignoredFields ?? [] }
 
+    /// Nil if they are too rare to mention.
+    private var timeContradictions: Int? {
+        let count = self.history.imported?.contradictingTimes?.contradictions ?? 0
+        let isFrequent = count * Self.operationsPerContradictionMin > self.history.operations.count
+        return isFrequent ? count : nil
+    }
+
     private var warnings: [String] {
         let fields = self.ignoredFields
         var lines = fields.prefix(Self.warningsMax).map {
@@ -42,10 +49,7 @@ package struct ImportedVerdict {
         if fields.count > lines.count {
             lines.append("warning: The JSON output names \(fields.count - lines.count) more.")
         }
-        if let count = self.history.imported?.contradictingTimes?.contradictions,
-            count * Self.operationsPerContradictionMin > self.history.operations.count,
-            self.outcome.undecided.isEmpty
-        {
+        if self.timeContradictions != nil, self.outcome.undecided.isEmpty {
             lines.append(
                 "warning: The times of the records contradict their order. Sorted by time, they give the same verdict."
             )
@@ -85,6 +89,9 @@ package struct ImportedVerdict {
         fields.append(("operations_total", .integer(self.checkedCount)))
         if !self.ignoredFields.isEmpty {
             fields.append(("ignored_fields", .strings(self.ignoredFields)))
+        }
+        if let count = self.timeContradictions {
+            fields.append(("time_contradictions", .integer(count)))
         }
         return JSONText.object(fields + self.summary.fields).compact()
     }

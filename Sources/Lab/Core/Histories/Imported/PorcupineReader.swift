@@ -49,7 +49,7 @@ package struct PorcupineReader {
         self.unknownFields.take(record, usesKey: true)
         if record.tree.name(record.type) == .invoke {
             let step = try self.step(of: record)
-            self.times.invoke(record)
+            self.times.invoke(record, at: Int64(record.line))
             self.open[process] = self.history.invoke(step, process: process, at: Int64(record.line))
             return
         }

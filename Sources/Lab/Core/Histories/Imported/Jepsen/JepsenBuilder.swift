@@ -74,7 +74,7 @@ struct JepsenBuilder {
             index: self.lastIndex
         )
         self.operations += 1
-        self.times.invoke(record)
+        self.times.invoke(record, at: call.index)
         self.hasTransactions = function == .txn
         try self.models.choose(by: function)
         try self.models.apply { model throws(ImportError) in try model.invoke(call, record) }
