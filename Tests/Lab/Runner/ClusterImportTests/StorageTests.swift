@@ -21,7 +21,7 @@ import Testing
             ("/database", "volumes: ['kv:/data']", .dataOutsideVolume),
             ("/data/../a", "volumes: ['kv:/data']", .dataOutsideVolume),
             ("/data --wal-dir /wal", "volumes: ['kv:/data']", .dataOutsideVolume),
-            ("/data", "volumes: [/data]", .dataOutsideVolume),
+            ("/data", "volumes: [/data]", .dataPlaceUnknown),
             ("a", "tty: true", .dataOutsideVolume),
             ("/data/a", "volumes: ['kv:/data'], tmpfs: '/data/a:size=1g'", .dataInMemory),
             ("/data", "volumes: [{type: tmpfs, target: /data}]", .dataInMemory),
@@ -76,6 +76,14 @@ import Testing
             ("etcd --name a", nil), ("etcd --data-dir /var/lib/etcd", nil),
             ("etcd --data-dir /dev/shm/a", .dataInMemory),
             ("etcd --data-dir /tmp/a", .dataPlaceUnknown),
+            ("etcd --data-dir /var/run/etcd/a", .dataPlaceUnknown),
+            ("etcd --data-dir $(mktemp -d)", .dataPlaceUnknown),
+            ("etcd --data-dir $XDG_RUNTIME_DIR/etcd", .dataPlaceUnknown),
+            ("etcd --data-dir $HOME/etcd", nil), ("cd /srv; etcd --name a", nil),
+            ("cd /dev/shm; etcd --name a", .dataInMemory),
+            ("mount -t tmpfs tmpfs /a; etcd --data-dir /a/b", .dataPlaceUnknown),
+            ("mount -t tmpfs tmpfs /b; etcd --data-dir /a/b", nil),
+            ("docker run -v /a etcd:3.5.16 etcd --data-dir /a", .dataOutsideVolume),
             ("docker run --rm -v kv:/data etcd:3.5.16 etcd --data-dir /data", nil),
             ("docker run --mount type=bind,src=/kv,dst=/a etcd:3.5.16 etcd --data-dir /a", nil),
             ("docker run -v kv:/bitnami/etcd bitnami/etcd:3.5.16", nil),
@@ -91,6 +99,9 @@ import Testing
     @Test(
         arguments: [
             ("%S/etcd", "", nil), ("%t/etcd", "", .dataInMemory),
+            ("%T/etcd", "", .dataPlaceUnknown), ("/var/run/etcd", "", .dataInMemory),
+            ("/var/tmp/etcd", "PrivateTmp=yes", .dataPlaceUnknown), ("/var/tmp/etcd", "", nil),
+            ("/a/b", "ExecStartPre=-/bin/mount -t tmpfs tmpfs /a", .dataPlaceUnknown),
             ("a", "WorkingDirectory=/run/etcd", .dataInMemory),
             ("/var/lib/etcd", "TemporaryFileSystem=/var", .dataInMemory),
             ("/var/lib/etcd", "TemporaryFileSystem=/var:ro\nStateDirectory=etcd", nil),
@@ -109,5 +120,10 @@ import Testing
     ])
     func `in a configuration file`(_ text: String) throws {
         try self.expect(.dataInMemory, name: "config.yaml", text)
+    }
+
+    @Test func `a configuration alone does not show that /run is in memory`() throws {
+        let text = "name: a\ndata-dir: /var/run/etcd/a\nlisten-client-urls: http://a:1"
+        try self.expect(.dataPlaceUnknown, name: "config.yaml", text)
     }
 }

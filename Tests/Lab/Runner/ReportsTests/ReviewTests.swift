@@ -87,6 +87,11 @@ import Testing
         #expect(self.advice(try self.run(header)) == kinds)
     }
 
+    @Test func `data in an unknown place is not called safe`() throws {
+        let report = try self.run(["bootstrap": "dataPlaceUnknown"]).report()
+        #expect(try self.answer(.data, report).status == .undecided)
+    }
+
     @Test(arguments: BootstrapProblem.allCases)
     func `only force-new-cluster and volatile storage hurt members that have started`(
         _ problem: BootstrapProblem
@@ -99,7 +104,8 @@ import Testing
                     == [.forceNewCluster, .dataInMemory, .dataOutsideVolume].contains(problem)
             )
         }
-        #expect(report.assessment.review?.edits == [.correctBootstrap(problem)])
+        let edits: [ClusterEdit] = problem == .dataPlaceUnknown ? [] : [.correctBootstrap(problem)]
+        #expect(report.assessment.review?.edits == edits)
     }
 
     @Test(arguments: [(3, []), (19, []), (20, [.startupProbe])] as [(Int64, [Advice.Kind])])

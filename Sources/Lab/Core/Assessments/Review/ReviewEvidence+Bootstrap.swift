@@ -29,7 +29,8 @@ extension ReviewEvidence {
                 change: problem.remedy,
                 evidence: problem.evidence,
                 source: problem.source,
-                edits: [.correctBootstrap(problem)]
+                // Only the user can find out where the data is.
+                edits: problem == .dataPlaceUnknown ? [] : [.correctBootstrap(problem)]
             )
         }
     }

@@ -121,6 +121,8 @@ struct ComposeProject {
             var scratch = input
             return (try? self.text(of: value, &scratch)) ?? Placeholder.unknown("volume")
         }
+        // `compose up` hands it to the next container, but `compose down` does not.
+        storage.anonymousVolume = .unknown
         for volume in service["volumes"]?.items ?? [] {
             guard volume.isMapping else {
                 storage.mount(resolved(volume), volumesInMemory: self.volumesInMemory)

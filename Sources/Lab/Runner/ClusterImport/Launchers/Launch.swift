@@ -26,7 +26,7 @@ struct Launch {
     var variables: Variables
     /// The files of ConfigMaps, by their path in the container.
     var mounts: [String: Input.File] = [:]
-    var storage = Storage.host
+    var storage = Storage.hostOrContainer
     /// The files that it reads if they exist, and that were not given.
     var missingFiles: [(path: String, position: SourcePosition)] = []
     var release: String?

@@ -14,6 +14,8 @@ struct Storage {
     private var isContainer = false
     /// Whether a container has volumes whose paths the input does not show.
     var hasUnknownMounts = false
+    /// The medium of a volume without a name, which the next container of `docker run` does not get.
+    var anonymousVolume = Medium.container
     var workingDirectory: String?
     /// The `data-dir` that an image or a distribution gives etcd.
     var dataDirectory: String?
@@ -22,6 +24,17 @@ struct Storage {
         root: .disk,
         ["/dev/shm": .memory, "/run": .memory, "/var/run": .memory, "/tmp": .unknown]
     )
+
+    /// For an input that may be a host's or a container's, where `/run` is often a volume.
+    static let hostOrContainer = Storage(
+        root: .disk,
+        ["/dev/shm": .memory, "/run": .unknown, "/var/run": .unknown, "/tmp": .unknown]
+    )
+
+    private static let runtimeVariables: Set = ["specifier-t", "RUNTIME_DIRECTORY"]
+    private static let diskVariables: Set = [
+        "specifier-S", "STATE_DIRECTORY", "specifier-h", "HOME",
+    ]
 
     private init(root: Medium, _ mounts: KeyValuePairs<String, Medium>) {
         self.mount(root, at: "/")
@@ -52,7 +65,7 @@ struct Storage {
         self.mount(type: nil, source: source, at: target, volumesInMemory: volumesInMemory)
     }
 
-    /// Mounts a volume in Docker's long form. The next container does not get a volume without a name.
+    /// Mounts a volume in Docker's long form.
     mutating func mount(
         type: String?,
         source: String?,
@@ -62,16 +75,36 @@ struct Storage {
         if type == "tmpfs" || source.map(volumesInMemory.contains) == true {
             self.mount(.memory, at: target)
         } else {
-            self.mount(source.map(Self.host.medium(of:)) ?? .container, at: target)
+            self.mount(source.map(Self.host.medium(of:)) ?? self.anonymousVolume, at: target)
         }
+    }
+
+    /// Takes note of a command that may mount memory. The input does not show whether it succeeds.
+    mutating func noteMount(by words: [String]) {
+        guard words.contains(where: { $0.fileName == "mount" }),
+            words.contains(where: { $0.contains(/tmpfs|ramfs|\/dev\/(shm|z?ram)/) })
+        else { return }
+        let paths = words.drop { $0.fileName != "mount" }.dropFirst()
+        let target = paths.last { $0.hasPrefix("/") || Placeholder.firstName(in: $0) != nil } ?? "/"
+        self.mount(.unknown, at: Placeholder.firstName(in: target) == nil ? target : "/")
+    }
+
+    mutating func changeDirectory(to path: String) {
+        let base = Self.isRelative(path) ? self.workingDirectory : nil
+        self.workingDirectory = base.map { "\($0)/\(path)" } ?? path
     }
 
     /// The medium of a path, which may be relative, or have parts that the input does not give.
     func medium(of path: String) -> Medium {
         let start = path.prefix { $0 != "/" }
-        if let variable = Placeholder.firstName(in: String(start)) {
-            let isRuntimeDirectory = ["specifier-t", "RUNTIME_DIRECTORY"].contains(variable)
-            return isRuntimeDirectory && !self.isContainer ? .memory : self.mediumOfUnknownPath
+        if !Self.isRelative(path), let variable = Placeholder.firstName(in: String(start)) {
+            if variable.uppercased() == "PWD" {
+                return self.medium(of: ".\(path[start.endIndex...])")
+            }
+            if self.isContainer || Self.diskVariables.contains(variable) {
+                return self.mediumOfUnknownPath
+            }
+            return Self.runtimeVariables.contains(variable) ? .memory : .unknown
         }
         guard start.isEmpty else {
             guard let directory = self.workingDirectory else { return self.mediumOfUnknownPath }
@@ -89,14 +122,24 @@ struct Storage {
                 && self.mounts.contains { $0.medium == .disk && $0.path.starts(with: known) }
             return mayBeMounted || self.hasUnknownMounts ? .unknown : .container
         }
-        return medium
+        let mayBeVolatile =
+            known.count < components.count
+            && self.mounts.contains {
+                $0.medium != .disk && $0.path.count > known.count && $0.path.starts(with: known)
+            }
+        return mayBeVolatile ? max(medium, .unknown) : medium
     }
 
-    /// On a host, a path is on a disk unless something says otherwise.
+    /// On a host, the default directories are on its root file system.
     var mediumOfUnknownPath: Medium {
-        guard self.isContainer else { return .disk }
+        guard self.isContainer else { return self.medium(of: "/") }
         let mayPersist = self.hasUnknownMounts || self.mounts.contains { $0.medium <= .unknown }
         return mayPersist ? .unknown : .container
+    }
+
+    /// False also for a path that begins with a variable.
+    private static func isRelative(_ path: String) -> Bool {
+        path.first.map { $0.isLetter || $0.isNumber || "._".contains($0) } ?? false
     }
 
     private static func components(of path: String) -> [Substring] {

@@ -260,6 +260,10 @@ struct ShellScript {
                 self.shell.missingFiles.append((path, position))
                 self.shell.variables.isOpen = true
             }
+        case "cd", "pushd", "popd":
+            let isCertain = !self.blocks.contains { $0.mode == .uncertain }
+            let path = isCertain ? arguments.first { !$0.hasPrefix("-") } : nil
+            self.shell.storage.changeDirectory(to: path ?? Placeholder.unknown("directory"))
         case "exit", "return": self.hasEnded = true
         case let program?:
             if program.hasPrefix("--") {
@@ -267,6 +271,7 @@ struct ShellScript {
                     "Line \(position.line) of \(position.file) begins with a flag, which etcd does not get; the line before it lacks a backslash."
                 )
             }
+            self.shell.storage.noteMount(by: command.words)
             var launch = command
             if self.blocks.contains(where: { $0.mode == .uncertain }) {
                 launch.isChosenAtRunTime = true

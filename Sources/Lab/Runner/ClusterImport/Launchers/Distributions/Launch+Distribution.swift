@@ -16,6 +16,7 @@ extension Launch {
         _ input: inout Input
     ) {
         self.init("etcd", at: position, input)
+        self.storage = Storage.host
         self.isControlPlane = true
         self.findsMembers = true
         self.builtInFlags = flags

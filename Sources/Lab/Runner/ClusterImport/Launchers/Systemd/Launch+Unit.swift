@@ -89,6 +89,12 @@ extension Launch {
     }
 
     private mutating func readStorage(of unit: UnitFile) {
+        self.storage = Storage.host
+        let hasPrivateTmp = ["PrivateTmp", "DynamicUser"].contains { directive in
+            let value = unit.values(directive, in: "Service").last ?? "no"
+            return !["no", "false", "off", "0"].contains(value.lowercased())
+        }
+        if hasPrivateTmp { self.storage.mount(.unknown, at: "/var/tmp") }
         self.storage.workingDirectory = unit.values("WorkingDirectory", in: "Service").last.flatMap
         {
             try? unit.expandingSpecifiers(String($0.trimmingPrefix("-")), in: "WorkingDirectory")
@@ -106,6 +112,15 @@ extension Launch {
         for entry in fields(of: "BindPaths") {
             let target = entry.dropFirst().first ?? entry[0]
             self.storage.mount(Storage.host.medium(of: entry[0]), at: target)
+        }
+        for line in unit.values("ExecStartPre", in: "Service") {
+            let text = (try? unit.expandingSpecifiers(line, in: "ExecStartPre")) ?? line
+            for command in text.drop(while: { "-+!@:".contains($0) }).split(whereSeparator: {
+                ";&|".contains($0)
+            }) {
+                let words = command.split { $0.isWhitespace || "'\"".contains($0) }
+                self.storage.noteMount(by: words.map(String.init))
+            }
         }
     }
 
