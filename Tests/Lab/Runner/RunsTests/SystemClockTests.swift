@@ -82,7 +82,7 @@ struct SystemClockTests {
                 signal.setitimer(signal.ITIMER_REAL, 0.2)
                 libc.sem_timedwait(semaphore, later(5))
                 assert time.monotonic() - start < 3.5, "the signal did not end the wait"
-                libc.clock_nanosleep(0, 1, later(600), None)
+                libc.clock_nanosleep(0, 1, later(7200), None)
                 raise SystemExit("the sleep ended early")
                 """
         )
