@@ -23,6 +23,7 @@ package struct CheckResult: Sendable {
         case operationsAreConsistent
         case holdersWereExclusive
         case oneLeaderPerTerm
+        case allKeysServedAgain
         case historyIsWhole
         case membersAgree
         case enoughOperations

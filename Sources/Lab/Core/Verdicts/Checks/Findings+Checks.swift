@@ -23,6 +23,10 @@ extension Findings {
                     CheckResult(.nothingKnown, known), operations.result, finalReads.result,
                     LeaderReview(course: course).result(beside: results),
                     CheckResult(
+                        .allKeysServedAgain,
+                        doubts: [expectations.progress ? course.unservedKeys : nil]
+                    ),
+                    CheckResult(
                         .holdersWereExclusive,
                         violations: [expectations.exclusive ? course.exclusivity.violation : nil]
                     ),

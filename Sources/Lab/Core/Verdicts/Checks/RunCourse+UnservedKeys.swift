@@ -1,0 +1,25 @@
+import Faults
+import Histories
+import Timelines
+
+extension RunCourse {
+    /// A shorter time may be the rest of a shard's failover.
+    private static let recoveryMax: Int64 = 3_000_000_000
+
+    /// The doubt about keys whose writes failed to the end of the load, long after the last heal.
+    ///
+    /// The proof of progress writes only one key, and a shard that refuses writes may still serve the final reads.
+    var unservedKeys: Undecided? {
+        guard let outage = self.writes.outages.last, !outage.isClosed else { return nil }
+        let lastHeal = self.faults.map { $0.end ?? .max }.max() ?? .min
+        let start = max(outage.time.lowerBound, lastHeal)
+        guard outage.length(because: .someKeys) > Self.recoveryMax,
+            start < outage.time.upperBound - Self.recoveryMax
+        else { return nil }
+        return Undecided(
+            .noRecovery,
+            "Writes to some keys failed from \(self.clock.moment(outage.time.lowerBound)) to the end of the"
+                + " load, while others succeeded. Read the members' logs, or raise duration if a shard needs more time."
+        )
+    }
+}
