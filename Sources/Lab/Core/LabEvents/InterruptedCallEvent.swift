@@ -3,7 +3,7 @@ package import Histories
 /// A signal interrupted a call of a system's member while the call waited for the lab to receive it.
 ///
 /// The call then fails with EINTR unless the signal's handler has `SA_RESTART`, even if it is one that the kernel
-/// never interrupts. The event's time is that of the member's next intercepted call, which reveals the loss.
+/// never interrupts. The event's time is that of the next intercepted call of a program that is not in Go.
 package struct InterruptedCallEvent: RunEvent {
     package static let eventName = "interruptedCall"
 

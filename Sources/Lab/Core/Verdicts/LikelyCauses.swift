@@ -9,7 +9,8 @@ extension Judgement {
     /// The likely causes of a verdict other than Holds.
     var likelyCauses: [String] {
         [
-            self.forcedDeletion, self.missingSyncs, self.idleDisk, self.containerKills,
+            self.forcedDeletion, self.interruptedCalls, self.missingSyncs, self.idleDisk,
+            self.containerKills,
             self.alarms, self.symptoms, self.slowFileReads, self.ownPrograms, self.busyMachine,
         ].flatMap { $0 }
     }
@@ -46,6 +47,19 @@ extension Judgement {
         return [
             "Possible cause: --force skipped the check of the other members' copies, so \(steps)"
                 + " may have deleted the last copy of a write. Repeat the run without --force."
+        ]
+    }
+
+    /// A member can mistake the error for an answer, such as that a file is absent, and show it much later.
+    private var interruptedCalls: [String] {
+        guard self.status == .violated else { return [] }
+        let events = self.course.history.events(of: InterruptedCallEvent.self)
+        let members = Set(events.map(\.event.member)).sorted()
+        guard !members.isEmpty else { return [] }
+        return [
+            "Possible cause: a signal interrupted a system call of \(members.joined(separator: ", ")) that the lab"
+                + " had intercepted. Even stat or a write to a file can then fail with EINTR, which Linux alone"
+                + " would not do. Install the signal handlers with SA_RESTART, and repeat the run."
         ]
     }
 

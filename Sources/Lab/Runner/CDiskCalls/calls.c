@@ -231,7 +231,12 @@ static void decode(const struct seccomp_notif *notification, struct tern_disk_ca
         call->length = (int64_t)args[1];
         call->address = args[2];
         break;
-    case SYS_io_uring_setup: call->action = TERN_DISK_SET_UP_IO_URING; break;
+    case SYS_io_uring_setup:
+        call->action = TERN_DISK_SET_UP_IO_URING;
+        call->length = (uint32_t)args[0];
+        // The flags are the third word of io_uring_params.
+        tern_read_memory(call->thread, args[1] + 2 * sizeof(uint32_t), &call->flags, sizeof call->flags);
+        break;
     case SYS_sendfile:
         call->action = TERN_DISK_COPY;
         call->length = (int64_t)args[3];

@@ -60,7 +60,12 @@ static void *interrupt(void *argument) {
     struct user_regs_struct registers;
     for (int polls = 0; ptrace(PTRACE_GETREGS, thread, NULL, &registers) != 0; polls++) {
         restart->has_failed = polls == STOP_POLLS_MAX;
-        if (restart->has_failed || place_of(thread, call) == ELSEWHERE) return NULL;
+        if (restart->has_failed) return NULL;
+        if (place_of(thread, call) == ELSEWHERE) {
+            // It has either just stopped, or sleeps in a call that cannot be interrupted.
+            if (ptrace(PTRACE_GETREGS, thread, NULL, &registers) == 0) break;
+            return NULL;
+        }
         usleep(STOP_POLL_MICROSECONDS);
     }
     // An interrupted sleep until a date is repeated anyway.
@@ -69,6 +74,10 @@ static void *interrupt(void *argument) {
         registers.orig_rax = SYS_futex;
         registers.rax = (unsigned long long)-ERESTARTNOHAND;
         restart->has_failed = ptrace(PTRACE_SETREGS, thread, NULL, &registers) != 0 && errno != ESRCH;
+    } else if ((long)registers.rax == -EINTR && (long)registers.orig_rax >= 0 && registers.orig_rax != SYS_close) {
+        // The thread had gone on to a call that any stop fails, such as epoll_wait. A close must never be repeated.
+        registers.rax = (unsigned long long)-ERESTARTNOHAND;
+        ptrace(PTRACE_SETREGS, thread, NULL, &registers);
     }
     // The thread may have stopped for a signal instead, which it must still get.
     siginfo_t stop;

@@ -68,6 +68,7 @@ package final class MemberDisk: Sendable {
     }
 
     private let tern: String
+    private let notesInterruptions: Bool
     package let outsideSyncs: OutsideSyncs?
     /// It gets its calls from the disk, because a process can have only one listener.
     package let clock: MemberClock?
@@ -78,10 +79,12 @@ package final class MemberDisk: Sendable {
         _ interception: DiskInterception,
         outsideSyncs: OutsideSyncs? = nil,
         clock: MemberClock? = nil,
+        notesInterruptions: Bool = true,
         tern: String = "/proc/self/exe"
     ) {
         self.outsideSyncs = outsideSyncs
         self.clock = clock
+        self.notesInterruptions = notesInterruptions
         self.state = Mutex(State(interception: interception))
         self.tern = tern
     }
@@ -133,13 +136,12 @@ package final class MemberDisk: Sendable {
         }
         DetachedThread.start {
             var call = tern_disk_call()
-            var nextID: UInt64?
+            var detector = InterruptionDetector()
             while tern_disk_receive(listener.descriptor, &call) {
-                // Go's handlers have SA_RESTART, so its frequent preemption signals fail no call.
-                if let nextID, call.id != nextID, !TracedProcess(thread: call.thread).isGo {
-                    self.state.withLock { $0.interruptions.note(at: MonotonicClock.now()) }
+                let now = MonotonicClock.now()
+                if self.notesInterruptions, detector.followsInterruption(call, at: now) {
+                    self.state.withLock { $0.interruptions.note(at: now) }
                 }
-                nextID = call.id &+ 1
                 self.receive(call, through: reader, listener)
             }
         }
@@ -202,6 +204,21 @@ package final class MemberDisk: Sendable {
         if let clock = self.clock, call.action == .TERN_DISK_CLOCK {
             return clock.serve(call, listener)
         }
+        guard LibuvRing.resembles(call) else { return self.serve(call, through: reader, listener) }
+        DetachedThread.start {
+            if LibuvRing.isLinked(by: call.thread) {
+                tern_disk_answer(listener.descriptor, call.id, ENOSYS)
+            } else if tern_disk_is_waiting(listener.descriptor, call.id) {
+                self.serve(call, through: reader, listener)
+            }
+        }
+    }
+
+    private func serve(
+        _ call: tern_disk_call,
+        through reader: DiskCallReader,
+        _ listener: CallListener
+    ) {
         self.noteGaps(of: call, through: reader)
         guard call.action.isSync || self.interception == .writes else {
             return tern_disk_continue(listener.descriptor, call.id)

@@ -108,6 +108,19 @@ package struct TracedProcess: Sendable {
         return (try? ELFImage(data: data).sections(endingIn: ".go.buildinfo"))?.isEmpty == false
     }
 
+    /// Whether its program or one of its libraries contains this text; it reads those files.
+    package func hasCode(containing text: String) -> Bool {
+        let lines = ((try? Files.readText(self.path("maps"))) ?? "").split(separator: "\n")
+        return lines.contains { line in
+            guard line.contains(" r-xp "), let start = line.firstIndex(of: "/") else {
+                return false
+            }
+            let file = URL(filePath: self.path("root") + String(line[start...]))
+            let data = try? Data(contentsOf: file, options: .alwaysMapped)
+            return data?.range(of: Data(text.utf8)) != nil
+        }
+    }
+
     package func read(_ range: Range<Int>) throws -> Data {
         var bytes = [UInt8](repeating: 0, count: range.count)
         try self.withMemory("reading") {

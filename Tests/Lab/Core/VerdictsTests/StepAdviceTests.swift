@@ -41,6 +41,19 @@ import Verdicts
         #expect(remarks.contains { $0.hasPrefix("Possible cause: --force") } == isCause)
     }
 
+    @Test(arguments: [true, false], [true, false])
+    func `only a recorded interruption may explain a violation`(
+        isRecorded: Bool,
+        isViolated: Bool
+    ) throws {
+        let interruption = InterruptedCallEvent(member: "s1").event(at: 25)
+        let finding = Violation(name: "lost-write", sentence: "It is wrong.").event(at: 30)
+        let events = (isRecorded ? [interruption] : []) + (isViolated ? [finding] : [])
+        let remarks = try self.judge("clock s1 +1s", events: events).remarks
+        let isNamed = remarks.contains { $0.contains("interrupted a system call of s1") }
+        #expect(isNamed == (isRecorded && isViolated))
+    }
+
     @Test(arguments: [("s1", "s1 cannot start"), (ProbeResult.undoName, "cannot start")])
     func `a failed operation gives its reason and its member's log`(
         name: String,

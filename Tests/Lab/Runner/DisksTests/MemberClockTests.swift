@@ -165,6 +165,58 @@ struct MemberClockTests {
         #expect(self.clock.sightings.gaps.sorted() == gaps)
     }
 
+    @Test(arguments: [
+        ("UV_USE_IO_URING", 256, 0, true), ("UV_USE_IO_URING", 256, 65_536, true),
+        ("UV_USE_IO_URING", 64, 2, true), ("UV_USE_IO_URING", 8, 0, false),
+        ("another library", 256, 0, false),
+    ])
+    func `only the rings of libuv are refused, and leave no gap`(
+        library: String,
+        entries: Int,
+        flags: Int,
+        isRefused: Bool
+    ) async throws {
+        let script = try await self.start(
+            """
+            file = make('library', b'\(library)')
+            code = mmap.mmap(file, 0, mmap.MAP_PRIVATE, mmap.PROT_READ | mmap.PROT_EXEC)
+            ring = libc.syscall(425, \(entries), ctypes.create_string_buffer(struct.pack('8xI108x', \(flags))))
+            assert \(isRefused ? "(ring, ctypes.get_errno()) == (-1, errno.ENOSYS)" : "True")
+            meet('faults')
+            """
+        )
+        try await script.meet("faults") {
+            self.jump(script, to: Self.hour)
+            script.disk.set(.failing, for: 1)
+        }
+        #expect(await script.succeeds())
+        #expect(self.clock.sightings.gaps.contains(.ioUring) != isRefused)
+        #expect(script.disk.gaps(of: 1).contains(.ioUring) != isRefused)
+    }
+
+    @Test func `a jump fails no call that follows a wait`() async throws {
+        let script = try await self.start(
+            """
+            word, end, signals, moment = timespec(0), timespec(*date(7200)), timespec(*[0] * 16), timespec(0, 1000)
+            reach('jumps')
+            while not os.access('../jumps.done', os.F_OK):
+                # A wait for a futex until a date, which ends at once because the word differs.
+                libc.syscall(202, word, 9 | 128 | 256, 1, end, None, -1)
+                for _ in range(20):
+                    libc.sigtimedwait(signals, None, moment)
+                    assert ctypes.get_errno() == errno.EAGAIN
+            """
+        )
+        try await script.meet("jumps") {
+            for _ in 0..<300 {
+                self.jump(script, to: Self.hour)
+                self.jump(script, to: 0)
+                usleep(2_000)
+            }
+        }
+        #expect(await script.succeeds())
+    }
+
     @Test func `a clock leaves the processes of another member alone`() async throws {
         let script = try await self.start(
             "start = time.time(); meet('jump'); assert time.time() - start < 600"

@@ -18,6 +18,7 @@ enum __attribute__((enum_extensibility(closed))) tern_disk_action {
     TERN_DISK_COPY,
     TERN_DISK_MAP,
     TERN_DISK_SUBMIT_AIO,
+    /// Its length is the number of entries, and its flags are those of the ring.
     TERN_DISK_SET_UP_IO_URING,
     TERN_DISK_ALLOCATE,
     TERN_DISK_TRUNCATE,

@@ -61,7 +61,12 @@ extension ProcessLauncher: Host {
             let clock = cluster.interceptsClocks == true ? MemberClock() : nil
             let disk =
                 self.disk(of: member.name)
-                ?? MemberDisk(initial, outsideSyncs: outsideSyncs, clock: clock)
+                ?? MemberDisk(
+                    initial,
+                    outsideSyncs: outsideSyncs,
+                    clock: clock,
+                    notesInterruptions: cluster.ownDirectory(of: member) != nil
+                )
             // Faults are numbered from 1.
             disk.set(cluster.syncTime.map { .slow($0) }, for: 0)
             self.members[member.name]?.storage = (disk, cluster.storage(of: member))

@@ -166,11 +166,9 @@ package actor ProcessLauncher {
 
     /// When the lab noticed interrupted calls of each member, on the monotonic clock.
     ///
-    /// It leaves out etcd and `ternd`, which repeat such calls.
+    /// It has none for etcd and `ternd`, which repeat such calls.
     package var interruptedCalls: [String: [Int64]] {
-        self.members.compactMapValues { managed in
-            managed.ownDirectory == nil ? nil : managed.storage?.disk.interruptions
-        }
+        self.members.compactMapValues { $0.storage?.disk.interruptions }
     }
 
     /// The files that a member's last power loss did not test, each as `MEMBER/PATH`.
