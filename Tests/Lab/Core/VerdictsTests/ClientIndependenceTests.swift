@@ -154,6 +154,38 @@ import Verdicts
         }
     }
 
+    @Test(arguments: [(0, 3), (2_000, 3), (2_000, 5)] as [(Int64, Int)])
+    func `a shard that stays lost does not pass for sporadic errors`(
+        start: Int64,
+        shards: Int
+    ) throws {
+        var run = ClientLoad(keys: 1_000, hasCanary: false).run { time, _, key in
+            time >= start && key % shards == 0 ? .refused : .served
+        }
+        try run.fault("kill s1", ["s1"], start..<15_000)
+        #expect(self.status(under: 5_000, in: run.course) == .inconclusive)
+    }
+
+    @Test func `a shard that holds its requests for less than the timeout is noticed`() {
+        let course = ClientLoad(clients: 9, timeout: 5_000).run { time, _, key in
+            key % 3 == 0 && (3_000..<4_900).contains(time) ? .held(until: 4_900) : .served
+        }.course
+        #expect(self.status(under: 1_000, in: course) == .inconclusive)
+    }
+
+    @Test(arguments: [(false, RunStatus.holds), (true, .inconclusive)])
+    func `transactions that wait show a lost shard only during a step`(
+        hasStep: Bool,
+        status: RunStatus
+    ) throws {
+        let load = ClientLoad(clients: 9, keys: 1_000, timeout: 5_000, hasTransactions: true)
+        var run = load.run { time, _, key in
+            key % 3 == 0 && (3_000..<5_500).contains(time) ? .held(until: 5_500) : .served
+        }
+        if hasStep { try run.fault("pause s1", ["s1"], 3_000..<5_500) }
+        #expect(self.status(under: 1_000, in: run.course) == status)
+    }
+
     @Test(arguments: [10, 1_000])
     func `a limit well above the loss of a shard holds`(keys: Int) {
         let course = self.course(under: ClientLoad(keys: keys), losingOneKeyOf: 3)

@@ -34,6 +34,8 @@ struct ClientLoad: CustomStringConvertible {
     var hasCanary = true
     var timeout: Int64 = 1_000
     var seed: UInt64 = 1
+    /// Whether it appends to lists in transactions instead.
+    var hasTransactions = false
 
     var description: String {
         "\(self.clients) clients, \(self.keys) keys, rate \(self.rate), canary \(self.hasCanary),"
@@ -61,7 +63,7 @@ struct ClientLoad: CustomStringConvertible {
         ]
         let requests = self.workload(on: system) + (self.hasCanary ? self.canary(on: system) : [])
         for request in requests.sorted(by: { $0.time.lowerBound < $1.time.lowerBound }) {
-            Self.record(request, in: &run.history)
+            self.record(request, in: &run.history)
         }
         return run
     }
@@ -141,7 +143,7 @@ struct ClientLoad: CustomStringConvertible {
         )
     }
 
-    private static func record(_ request: Request, in history: inout History) {
+    private func record(_ request: Request, in history: inout History) {
         let key = history.symbols.intern("k\(request.key)")
         let id = history.invoke(
             process: request.process,
@@ -149,7 +151,8 @@ struct ClientLoad: CustomStringConvertible {
             label: 0,
             steps: [
                 request.isWrite
-                    ? ValueStep(.write, key: key, value: key) : ValueStep(.read, key: key)
+                    ? ValueStep(self.hasTransactions ? .append : .write, key: key, value: key)
+                    : ValueStep(self.hasTransactions ? .readList : .read, key: key)
             ],
             at: request.time.lowerBound * TimedRun.millisecond
         )

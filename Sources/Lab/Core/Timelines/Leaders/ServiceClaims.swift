@@ -30,12 +30,29 @@ struct ServiceClaims {
             return ServiceClaims(
                 name,
                 members: timeline.members.map(\.name).filter { services.service(of: $0) == name },
-                claims: own,
+                claims: Self.withoutStale(own, states),
                 unanswered: unanswered.merged,
                 states,
                 until: end
             )
         }
+    }
+
+    /// Leaves out each claim that comes and goes while a connected member keeps the role, as a deposed leader's does.
+    private static func withoutStale(
+        _ claims: [LeaderClaim],
+        _ states: ClusterStates
+    ) -> [LeaderClaim] {
+        var kept: [LeaderClaim] = []
+        for claim in claims {
+            if let leader = kept.last, claim.hasEnded, claim.until < leader.until {
+                let state = states.state(at: claim.since)
+                let isCut = state.cluster.silent.contains { $0.names.contains(leader.member) }
+                if state.isAwake(leader.member), !isCut { continue }
+            }
+            kept.append(claim)
+        }
+        return kept
     }
 
     private init(

@@ -4,8 +4,9 @@
 /// It slows down instead, because each open request to a system takes a process.
 package struct CanaryPace: Sendable {
     /// The most requests that it adds to `openMax`.
-    private static let extraMax: Int64 = 8
-    private static let slowIntervalMin: Int64 = 400_000_000
+    private static let extraMax: Int64 = 16
+    /// A longer interval would divide an outage.
+    private static let slowIntervals: ClosedRange<Int64> = 400_000_000...1_200_000_000
 
     private let openMax: Int
     private let slowInterval: Int64
@@ -16,8 +17,11 @@ package struct CanaryPace: Sendable {
     /// It slows down with `openMax` open requests; the timeout is in nanoseconds.
     package init(openMax: Int, timeout: Int64) {
         self.openMax = openMax
-        self.slowInterval = max(Self.slowIntervalMin, timeout / Self.extraMax)
-        self.extra = Int(timeout / self.slowInterval)
+        self.slowInterval = min(
+            max(Self.slowIntervals.lowerBound, timeout / 8),
+            Self.slowIntervals.upperBound
+        )
+        self.extra = Int(min(Self.extraMax, timeout / self.slowInterval))
     }
 
     /// Returns whether a request is to be sent now, and if so counts it as open.

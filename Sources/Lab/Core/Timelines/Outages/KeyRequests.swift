@@ -24,6 +24,9 @@ struct KeyRequests {
     /// The requests of the whole load that sporadic errors would hit as they hit the workload's.
     private(set) var total = (requests: 0, failed: 0)
 
+    /// The starts of the steps, ascending.
+    let steps: [Int64]
+
     /// The starts of the requests on the other keys, and of the failures among them; ascending.
     private var onServedKeys: (all: [Int64], failed: [Int64]) = ([], [])
     /// The times at which each key was served, ascending.
@@ -39,7 +42,15 @@ struct KeyRequests {
         let served = requests.sent.filter {
             $0.outcome == .ok && history.operationClass($0) == wanted
         }
-        let unserved = Self.unserved(of: wanted, in: requests, amid: served, beside: search)
+        let steps = history.faults.map(\.start).sorted()
+        self.steps = steps
+        let unserved = Self.unserved(
+            of: wanted,
+            in: requests,
+            amid: served,
+            beside: search,
+            steps: steps
+        )
         guard !unserved.isEmpty else { return nil }
         for operation in served {
             for key in keys(of: operation) { self.answers[key, default: []].append(operation.ret) }
@@ -109,6 +120,7 @@ struct KeyRequests {
 
     private func isServed(_ key: Symbol, around time: Range<Int64>) -> Bool {
         let answers = self.answers[key] ?? []
+        guard time.count <= Self.margin || answers.count(in: time) > 0 else { return false }
         return answers.count(in: time.lowerBound - Self.margin..<time.lowerBound) > 0
             && answers.count(in: time.upperBound + 1..<time.upperBound + Self.margin) > 0
     }
@@ -125,11 +137,20 @@ struct KeyRequests {
         of wanted: OperationClass,
         in requests: LoadRequests,
         amid served: [Operation],
-        beside search: OutageSearch
+        beside search: OutageSearch,
+        steps: [Int64]
     ) -> [Operation] {
+        let mayHaveLocks = requests.history.hasOwnWorkload || requests.history.hasValueTransactions
+        let failovers = requests.possibleFailovers
         let unserved = requests.sent.filter { operation in
             guard operation.kind == .values else { return false }
             let wait = requests.wait(of: operation).count
+            // Such requests also wait for each other in a healthy system, and in groups.
+            if mayHaveLocks, wait > self.margin,
+                failovers.parts(of: requests.wait(of: operation)).isEmpty
+            {
+                return false
+            }
             let kind = requests.history.operationClass(operation)
             if kind == wanted { return wait > self.margin || requests.hasFailed(operation) }
             // A client that hangs in a read of a lost key sends no write that would show the loss.
@@ -140,7 +161,6 @@ struct KeyRequests {
         let outages = search.gaps.filter(\.isOutage).map {
             $0.start - search.floor..<$0.time.upperBound
         }.merged
-        let steps = requests.history.faults.map(\.start).sorted()
         let byMember = Dictionary(grouping: unserved, by: \.member).sorted { $0.key < $1.key }
         return byMember.flatMap { member, own in
             let served = served[member] ?? []

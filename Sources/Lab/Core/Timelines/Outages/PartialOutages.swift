@@ -17,6 +17,8 @@ struct PartialOutages {
     private static let pausesUnseen: Int64 = 8
     /// The accepted chance that sporadic errors make such a series somewhere in the run.
     private static let chanceMax = 0.01
+    /// Errors of a greater share of the whole load are not sporadic.
+    private static let sporadicShareMax = 0.25
 
     private var times: [Range<Int64>] = []
 
@@ -47,7 +49,11 @@ struct PartialOutages {
         let unseen = max(self.margin, self.pausesUnseen * pauses.sorted().percentile(50))
         let longest = pauses.max() ?? 0
         let isOneSeries = longest <= 2 * unseen
-        if isOneSeries, self.isDense(failures.count, during: time, of: keys) {
+        let followsStep =
+            keys.steps.count(in: time.lowerBound - unseen..<time.lowerBound + self.margin) > 0
+        if isOneSeries,
+            self.isDense(failures.count, during: time, of: keys, followsStep: followsStep)
+        {
             // Errors that also hit the served keys have another cause, such as packet loss.
             let share = Double(failures.count) / Double(keys.doubtful.count(in: time))
             guard share > 2 * keys.failedShareOfServedKeys(in: time) else { return [] }
@@ -65,18 +71,20 @@ struct PartialOutages {
     private static func isDense(
         _ count: Int,
         during time: Range<Int64>,
-        of keys: KeyRequests
+        of keys: KeyRequests,
+        followsStep: Bool
     ) -> Bool {
         let all = (requests: Double(keys.total.requests), failed: Double(keys.total.failed))
         let inside = (requests: Double(keys.doubtful.count(in: time)), failed: Double(count))
         let outside = (requests: all.requests - inside.requests, failed: all.failed - inside.failed)
         let rate = all.failed / all.requests
+        guard rate <= self.sporadicShareMax else { return true }
         guard inside.failed > rate * inside.requests else { return false }
         let evidence = [inside, outside].filter { $0.failed > 0 }.map {
             $0.failed * self.logarithm(of: $0.failed / (rate * $0.requests))
         }
-        // Any failure could have begun a series, and of any length.
-        let candidates = all.failed * all.requests / inside.requests
+        // Without a step to explain it, any failure could have begun a series, and of any length.
+        let candidates = followsStep ? 1 : all.failed * all.requests / inside.requests
         return evidence.reduce(0, +) > self.logarithm(of: candidates / self.chanceMax)
     }
 

@@ -4,7 +4,7 @@ import LabEvents
 import Testing
 import Timelines
 
-@Suite struct CutOffClaimantTests {
+@Suite struct ServiceClaimTests {
     private static let second = 1_000 * TimedRun.millisecond
 
     @Test(arguments: ["k1", "k2"])
@@ -32,5 +32,25 @@ import Timelines
         let bounds = run.course.furtherServices.flatMap(\.possibleVacancies).map(\.bounds)
         #expect(bounds.map(\.most) == (member == "k1" ? [5 * Self.second] : []))
         #expect(bounds.allSatisfy { $0.least == 0 })
+    }
+
+    @Test func `the brief claim of a deposed leader that returns is no election`() {
+        var run = TimedRun { _, _ in .write(term: 0) }
+        run.history.header = [.init("system", "toy")]
+        run.event("voters", [("members", "n1,n2,n3")], at: 0)
+        for (member, since, until) in [("k1", 0, 4), ("k2", 5, 19), ("k1", 9, 10)]
+            as [(String, Int64, Int64)]
+        {
+            var claim = LeaderClaim(
+                member: member,
+                service: "k",
+                term: nil,
+                since: since * Self.second,
+                until: until * Self.second
+            )
+            claim.hasEnded = member == "k1"
+            run.history.events.append(claim.event(at: claim.until))
+        }
+        #expect(run.course.furtherServices.flatMap(\.possibleVacancies).map(\.newLeader) == ["k2"])
     }
 }
