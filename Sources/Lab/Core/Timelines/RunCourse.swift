@@ -132,6 +132,7 @@ package struct RunCourse: Sendable {
         rows.assign(&reads)
         rows.assign(&leader, states)
         let claims = LeaderClaims(in: history, timeline, faults: faults, until: duration)
+        let services = MemberServices(in: history)
         self.furtherServices = ServiceClaims.all(
             of: claims,
             in: history,
@@ -139,12 +140,15 @@ package struct RunCourse: Sendable {
             states,
             until: duration
         ).map { service in
+            let members = timeline.members.map(\.name).filter {
+                services.service(of: $0) == service.name
+            }
             var leader = LeaderTimeline(
                 service.vacancies,
                 circumstances,
                 load: load,
                 unserved: [],
-                needsQuorum: false,
+                ownQuorum: ServiceQuorum(of: members, states, until: duration),
                 until: duration
             )
             rows.assign(&leader, states)
@@ -155,7 +159,7 @@ package struct RunCourse: Sendable {
             )
         }
         self.firstService = ServiceLeader(
-            Self.firstServiceName(in: history, timeline, claims),
+            Self.firstServiceName(services, timeline, claims),
             isFirst: true,
             isObserved: timeline.leaders.contains { !$0.member.isEmpty },
             vacancies: leader.vacancies,
@@ -254,13 +258,13 @@ package struct RunCourse: Sendable {
     }
 
     private static func firstServiceName(
-        in history: History,
+        _ services: MemberServices,
         _ timeline: RunTimeline,
         _ claims: LeaderClaims
     ) -> String {
         let voters = timeline.voters.flatMap(\.members)
         return claims.all.first { voters.contains($0.member) }?.service
-            ?? voters.first.flatMap(MemberServices(in: history).service) ?? ""
+            ?? voters.first.flatMap(services.service) ?? ""
     }
 
     private static func duration(_ history: History) -> Int64 {

@@ -125,7 +125,7 @@ struct TimesJSON {
             ("length", .integer(period.length)), ("ended", .boolean(outage.isClosed)),
             ("gap", gap), ("withoutQuorum", .integer(period.withoutQuorum)),
         ]
-        let range = period.possiblyServed > 0 ? Self.range(of: period) : []
+        let range = period.longestKnownPart < period.length ? Self.range(of: period) : []
         return fields + range + [("bounds", Self.bounds(period.bounds))]
     }
 
@@ -135,7 +135,10 @@ struct TimesJSON {
             ("from", .integer(period.time.lowerBound)),
             ("to", .integer(period.time.upperBound)),
             ("length", election.isCutShort ? .null : .integer(period.length)),
-            ("lengthMin", .integer(election.isCutShort ? period.length : period.bounds.least)),
+            (
+                "lengthMin",
+                .integer(self.isRange(election) ? period.longestKnownPart : period.length)
+            ),
             ("ended", .boolean(election.newLeader != nil)),
             ("oldLeader", .string(election.oldLeader)),
             ("newLeader", election.newLeader.map { .string($0) } ?? .null),
@@ -151,15 +154,19 @@ struct TimesJSON {
         return .object(fields + self.listFields(of: period, isCutShort: election.isCutShort))
     }
 
-    /// Empty unless a member may have led for longer than the resolution.
+    /// Whether a member may have led for longer than the resolution.
+    private func isRange(_ election: ElectionTime) -> Bool {
+        let period = election.period
+        return period.length - period.longestKnownPart > self.times.electionResolution.nanoseconds
+    }
+
     private func range(of election: ElectionTime) -> Fields {
-        let isRange = election.period.possiblyServed > self.times.electionResolution.nanoseconds
-        return isRange ? Self.range(of: election.period) : []
+        self.isRange(election) ? Self.range(of: election.period) : []
     }
 
     private static func range(of period: MeasuredPeriod) -> Fields {
         let range = JSONText.object([
-            ("min", .integer(period.bounds.least)), ("max", .integer(period.length)),
+            ("min", .integer(period.longestKnownPart)), ("max", .integer(period.length)),
         ])
         return [("range", range)]
     }

@@ -33,7 +33,7 @@ private typealias Run = TimedRun
         let course = run.course
         #expect(course.outages.map { $0.vacancy != nil } == [false, true, false, false])
         #expect(course.outages.map(\.writeOutage?.gap) == [0, 6_001 * Run.millisecond, 0, 0])
-        #expect(try run.result("writeOutage=3s").observed.description == "5.801s")
+        #expect(try run.result("writeOutage=3s").observed.description == "5.8 s")
         #expect(try run.result("newLeaderWithin.p50=9s").evidence == "1 election")
     }
 
@@ -198,7 +198,7 @@ private typealias Run = TimedRun
         for limit in ["newLeaderWithin=2s", "newLeaderWithin.p50=2s"] {
             #expect(try run.result(limit).status == .violated)
         }
-        #expect(try run.result("newLeaderWithin=7s").observed.description == "6s")
+        #expect(try run.result("newLeaderWithin=7s").observed.description == "6.0 s")
     }
 
     @Test func `a leader with a closed client port leads while it commits`() throws {

@@ -86,7 +86,7 @@ import Verdicts
             if (2_000..<6_000).contains(time) { return .unsent }
             return (6_000..<6_500).contains(time) ? .timeout : .write()
         }
-        #expect(try run.result("writeOutage=5s").observed.description == "461 ms to 4.52 s")
+        #expect(try run.result("writeOutage=5s").observed.description == "0.4 s to 4.6 s")
     }
 
     @Test func `a signal that a member survives excludes no time after its own exit`() throws {
@@ -144,7 +144,7 @@ import Verdicts
         run.leads("", 2, at: 2_020)
         run.leads("n3", 2, at: 5_900)
         run.leads("n3", 3, at: 7_300)
-        #expect(run.course.elections.map(\.lengthText) == ["3.9 s to 5.3 s"])
+        #expect(run.course.elections.map(\.lengthText) == ["3.8 s to 5.3 s"])
         let results = try ["3s", "4s", "6s"].map { try run.result("newLeaderWithin=\($0)").status }
         #expect(results == [.violated, .inconclusive, .holds])
     }

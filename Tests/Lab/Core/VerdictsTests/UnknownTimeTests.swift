@@ -48,7 +48,7 @@ import Verdicts
         #expect(course.timeline.leaders.map(\.member) == ["n1", "n2"])
         #expect(course.elections.map(\.lengthText) == ["up to 4.0 s"])
         let limit = TimeLimit(subject: .newLeaderWithin, limit: 5_000 * Self.millisecond)
-        #expect(limit.check(course).observed.description == "up to 4.00 s")
+        #expect(limit.check(course).observed.description == "up to 4.0 s")
         #expect(course.elections.map(\.fault) == [0])
         #expect((course.timeToFirst(.write, after: course.outages[0]) == nil) == failing.isEmpty)
         #expect(course.writes.outages.isEmpty == failing.isEmpty)

@@ -130,6 +130,7 @@ import Verdicts
     func `the words of an error do not change an outage`(error: String) throws {
         var run = try self.run()
         run.error = error
+        run.asksAllMembers = true
         let outages = run.report(hang: 5_000..<6_000).judgement.course.writes.outages
         let outage = try #require(outages.first)
         #expect(outage.unknown.isEmpty)
@@ -140,6 +141,7 @@ import Verdicts
         var run = try self.run()
         run.add(LabDelay(place: "link n2>n3", time: 0, length: 757_000_000), at: 15_000)
         #expect(try self.approved(run) == [.data])
+        run.asksAllMembers = true
         let review = try self.review(run, hang: 5_000..<7_000)
         #expect(review.summary.hasPrefix("This machine was busy"))
         for answer in review.answers where answer.question != .data {
@@ -170,7 +172,9 @@ import Verdicts
         _ end: Int64,
         _ reason: String
     ) throws {
-        let answer = try self.answer(.maintenance, self.run(), hang: 7_000..<end)
+        var run = try self.run()
+        run.asksAllMembers = true
+        let answer = try self.answer(.maintenance, run, hang: 7_000..<end)
         #expect(answer.status == .no && answer.text.contains(reason), "\(answer.text)")
     }
 

@@ -14,6 +14,8 @@ struct AssessedRun {
     private var faults = 0
     /// The error of the request that hangs.
     var error = "timeout"
+    /// Whether every member refuses a write every 100 ms of a hang, which proves that none served.
+    var asksAllMembers = false
     var results: [ExpectationResult] = []
 
     init(_ header: KeyValuePairs<String, String> = [:]) {
@@ -72,6 +74,19 @@ struct AssessedRun {
         var revision: Int64 = 1
         for time in stride(from: Int64(0), to: 20_000, by: 100) {
             let hang = secondHang.contains(time) ? secondHang : hang
+            if self.asksAllMembers, hang.contains(time) {
+                for (index, name) in ["n1", "n2", "n3"].enumerated() {
+                    let id = history.invoke(
+                        process: .init(servers.count + index),
+                        member: history.member(name),
+                        label: 0,
+                        transaction: put,
+                        at: time * 1_000_000
+                    )
+                    let refusal = history.label("no leader")
+                    history.complete(id, outcome: .fail, error: refusal, at: (time + 2) * 1_000_000)
+                }
+            }
             for (index, server) in servers.enumerated() {
                 let hangs = index == 0 && hang.contains(time)
                 if hangs, time > hang.lowerBound { continue }

@@ -76,8 +76,11 @@ import Verdicts
         var run = AssessedRun()
         try run.fault("pause n2", on: ["n2"], 1_000..<3_000)
         let late = run.report(hang: 3_000..<4_000).faultRows[0]
-        #expect(late["write outage"] == "1.0 s; after the heal")
-        #expect(run.report(hang: 1_000..<2_000).faultRows[0]["write outage"] == "1.0 s")
+        #expect(late["write outage"] == "up to 1.1 s; after the heal")
+        #expect(
+            run.report(hang: 1_000..<2_000).faultRows[0]["write outage"]
+                == "up to 1.1 s; 1.0 s while a member got no request"
+        )
         let slow = run.report(slow: 1_000..<3_000).faultRows[0]
         #expect(slow["write outage"] == "none")
         #expect(slow["notes"]?.hasPrefix("writes took 80.0 ms") == true)

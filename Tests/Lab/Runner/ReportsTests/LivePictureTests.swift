@@ -48,9 +48,9 @@ import Testing
             history.complete(id, outcome: .info, error: error, at: operation.call + 1_000_000_000)
         }
         history.events = [self.phase("load", at: 0.4), self.pause(1, from: 2, to: nil)]
-        #expect(try self.picture(history, at: 7).faults[0].writeOutage.hasSuffix(" so far"))
+        #expect(try self.picture(history, at: 7).faults[0].writeOutage.contains(" so far"))
         history.events.append(self.phase("idle", at: 6.5))
-        #expect(try self.picture(history, at: 7).faults[0].writeOutage.hasSuffix(", end not seen"))
+        #expect(try self.picture(history, at: 7).faults[0].writeOutage.contains(", end not seen"))
     }
 
     @Test func `a failover has a field of its own, also without terms`() throws {

@@ -52,9 +52,8 @@ import Testing
             "acknowledged over 1.90 s",
         ]
         for part in shown { #expect(text.contains(part), "no \(part)") }
-        #expect(
-            self.report.faultRows.contains { $0["write outage"] == "3.0 s; under 0.1 s after it" }
-        )
+        let outages = self.report.faultRows.compactMap { $0["write outage"] }
+        #expect(outages.contains { $0.contains(/3\.\d s; under 0.1 s after it/) }, "\(outages)")
         // After a backup, no member has to catch up.
         let rows = text.split(separator: "\n").filter { $0.contains("Full redundancy: kept") }
         #expect(rows.contains { $0.contains("backup") && !$0.contains("Catch-up") })

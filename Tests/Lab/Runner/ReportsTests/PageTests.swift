@@ -129,7 +129,7 @@ import Verdicts
         #expect(outage.readOutage?.counted.length == SmallRun.nanoseconds(1.502))
         let page = report.text(as: .html)
         let summary = report.text(as: .markdown)
-        for (name, length) in [("writes", "1.1 s"), ("reads", "1.5 s")] {
+        for (name, length) in [("writes", "up to 1.2 s"), ("reads", "up to 1.6 s")] {
             #expect(page.contains("no \(name) for \(length)"))
             #expect(page.contains("<td class=\"nw\">\(length)"))
             #expect(summary.contains("| \(length)"))

@@ -231,15 +231,17 @@ import Testing
     }
 
     @Test func `an answer has the figure of its row, or the command that tests it`() throws {
-        let report = try self.run().report(hang: 1_000..<2_000)
+        var run = try self.run()
+        run.asksAllMembers = true
+        let report = run.report(hang: 1_000..<2_000)
         #expect(
             try self.answer(.failures, report).text.contains(
-                "If a member fails, writes stop for up to 1.00 s."
+                "If a member fails, writes stop for up to 1.10 s."
             )
         )
         let row = try #require(report.faultRows.first)
         #expect(row["fault"]?.hasPrefix("A follower hangs; pause n2;") == true)
-        #expect(row["write outage"] == "1.0 s")
+        #expect(row["write outage"] == "1.1 s")
         let upgrade = try self.answer(.upgrade, report)
         #expect(!upgrade.isTested && upgrade.command == "tern run assess --upgrade-to VERSION")
         // No check has run on this history.

@@ -57,7 +57,7 @@ import Verdicts
         #expect(report.details.rerunCommand == "tern run small")
         // The excess is within the resolution.
         #expect(report.expectations.map(\.status) == [.holds, .inconclusive, .holds])
-        #expect(report.expectations[1].observed.description == "1.055s")
+        #expect(report.expectations[1].observed.description == "up to 1.2 s")
     }
 
     /// `Snapshots/former` is what a judge reads of a run that such a version recorded: the leader killed.
@@ -75,7 +75,7 @@ import Verdicts
         // The member that ended the outage got no write in its first 1.133s.
         #expect(
             report.expectations.map(\.observed.description) == [
-                "yes", "0", "1.449s", "316 ms to 1.45 s", "yes",
+                "yes", "0", "1.4 s", "up to 1.6 s", "yes",
             ]
         )
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")

@@ -123,7 +123,10 @@ import Verdicts
         set.limits = [try #require(PercentileLimit(name: "newLeaderWithin.p50", limit: 10))]
         for index in 0..<2 {
             set.runs[index].serviceSamples = [("db", [1, 1, 1]), ("b", [11])].map { name, times in
-                var samples = TimeSamples(elections: times.map { TimeSample(Int64($0)) })
+                var samples = TimeSamples(
+                    elections: times.map { TimeSample(Int64($0)) },
+                    electionResolution: 0
+                )
                 samples.service = name
                 return samples
             }
@@ -138,6 +141,8 @@ import Verdicts
         let text = #"{"length":900,"isOver":true,"harnessDelay":100,"uncertainty":50}"#
         let sample = try JSONDecoder().decode(TimeSample.self, from: Data(text.utf8))
         #expect(sample.bounds.least == 750 && sample.bounds.most == 900)
+        let saved = String(decoding: try JSONEncoder().encode(sample), as: UTF8.self)
+        #expect(saved.contains(#""length":900"#) && saved.contains(#""uncertainty":50"#))
     }
 
     @Test func `a set pools the outages of its runs, with or without a fault`() throws {
@@ -175,7 +180,7 @@ import Verdicts
         let report = SetReport(set)
         #expect(
             report.sentence
-                == "Holds: <b>=1 is better than <b>=0 in failover time (103 ms against 903 ms), but worse in"
+                == "Holds: <b>=1 is better than <b>=0 in failover time (100 ms against 900 ms), but worse in"
                 + " needless elections (10 in 5 runs against 0 in 5 runs). 10 of 10 runs held."
         )
         #expect(
@@ -244,13 +249,13 @@ import Verdicts
         #expect(terminal.contains(/… with another\D*yes/), "\(terminal)")
         #expect(terminal.contains(/… counts in another\D*yes/), "\(terminal)")
         let cells = report.times.steps.map { report.timeWords.gap(in: .write, of: $0) }
-        #expect(cells.map(\.first) == ["3.0 s to 5.1 s", "2.0 s to 3.1 s"])
+        #expect(cells.map(\.first) == ["up to 5.1 s", "up to 3.1 s"])
         #expect(cells.map(\.last) == ["with another fault", "counts in another row"])
         let markdown = report.text(as: .markdown)
         let outages = report.faultRows.compactMap { $0["write outage"] }
-        #expect(outages[0].contains(/^3.0 s to 5.1 s;.* with another fault$/))
-        #expect(outages[1].contains(/^2.0 s to 3.1 s;.* counts in another row$/))
-        #expect(markdown.contains(/longest write outage.* quorum; 4.0 s while/))
+        #expect(outages[0].contains(/^up to 5.1 s;.* with another fault$/))
+        #expect(outages[1].contains(/^up to 3.1 s;.* counts in another row$/))
+        #expect(markdown.contains(/longest write outage.* quorum; 5.0 s while/))
         #expect(
             markdown.contains("followed pause n1. During it, pause n2 was active.")
         )
@@ -269,8 +274,8 @@ import Verdicts
     }
 
     @Test(arguments: [
-        (true, "also 5.0 s with 4.9 s without a quorum"),
-        (false, "also 5.0 s counts in another row"),
+        (true, "also 5.1 s with 4.9 s without a quorum"),
+        (false, "also up to 5.1 s counts in another row"),
     ])
     func `a row mentions an outage that is longer than its own`(
         isOwn: Bool,
@@ -286,9 +291,12 @@ import Verdicts
         }
         let report = run.report(hang: 2_000..<7_000, secondHang: 8_900..<9_900)
         let row = report.times.steps[isOwn ? 1 : 0]
-        #expect(report.timeWords.gap(in: .write, of: row) == ["1.0 s", note])
+        #expect(report.timeWords.gap(in: .write, of: row) == ["up to 1.1 s", note])
         let terminal = report.terminalSections(isDetailed: true).flatMap(\.terminalLines)
-        #expect(terminal.contains { $0.contains(/… longest during it +5.0 s/) }, "\(terminal)")
+        #expect(
+            terminal.contains { $0.contains(/… longest during it +(up to )?5.1 s/) },
+            "\(terminal)"
+        )
         #expect(!report.text(as: .markdown).contains("longest of 2"))
     }
 

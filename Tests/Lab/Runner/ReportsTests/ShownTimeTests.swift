@@ -10,6 +10,7 @@ import Verdicts
 @Suite struct ShownTimeTests {
     private func report(limit: Int64) throws -> RunReport {
         var run = AssessedRun()
+        run.asksAllMembers = true
         try run.fault("pause n1", on: ["n1"], 2_000..<3_000)
         run.results = [
             ExpectationResult(

@@ -10,8 +10,8 @@ package struct MeasuredPeriod: Sendable, Hashable {
     package let wholeBounds: Bounds
     /// The parts of `time` that count against no limit.
     package var withoutQuorum: Int64 = 0
-    /// The parts in which the system may have served.
-    package var possiblyServed: Int64 = 0
+    /// The longest part that counts, and in which the system cannot have served.
+    package var longestKnownPart: Int64 = 0
     /// The parts in which the lab itself was late.
     package var harnessDelay: Int64 = 0
     /// The position in `RunTimes.steps` of the step in whose row it counts.

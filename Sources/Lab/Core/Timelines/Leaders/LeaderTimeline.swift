@@ -7,13 +7,13 @@ package struct LeaderTimeline: Sendable {
     /// Leaves out the changes of leader at the cluster's start, at its shutdown and in a restore.
     ///
     /// `unserved` are the write outages that did not end, after which nothing shows whether a claimant led.
-    /// Only the first service has a quorum that the lab knows.
+    /// `ownQuorum` is nil for the first service.
     init(
         _ all: [Vacancy],
         _ circumstances: Circumstances,
         load: Range<Int64>,
         unserved: [Outage],
-        needsQuorum: Bool = true,
+        ownQuorum: ServiceQuorum? = nil,
         until end: Int64
     ) {
         let times = all.map { $0.start..<$0.election.time.upperBound }
@@ -28,8 +28,9 @@ package struct LeaderTimeline: Sendable {
         }
         self.timeline = circumstances.timeline(
             notServed: times,
-            unknown: unknown,
-            needsQuorum: needsQuorum
+            unknown: unknown + (ownQuorum?.unknown ?? []),
+            needsQuorum: ownQuorum == nil,
+            excluded: ownQuorum?.excluded ?? []
         )
         for (vacancy, time) in zip(all, times) {
             var election = vacancy.election

@@ -48,15 +48,18 @@ package struct Circumstances: Sendable {
     }
 
     /// The timeline of the whole run with these times without service, which must be ascending.
+    ///
+    /// `excluded` is for a service that does not need the quorum of the first.
     func timeline(
         notServed: [Range<Int64>],
         unknown: [UnknownTime],
-        needsQuorum: Bool = true
+        needsQuorum: Bool = true,
+        excluded: [Range<Int64>] = []
     ) -> Timeline {
         Timeline(
             self.run.lowerBound..<max(self.run.upperBound, notServed.last?.upperBound ?? .min),
             notServed: notServed,
-            excluded: needsQuorum ? self.majority.gaps : [],
+            excluded: needsQuorum ? self.majority.gaps : excluded,
             unknown: unknown + self.interference + (needsQuorum ? self.unknownQuorum : [])
         )
     }

@@ -23,7 +23,9 @@ extension ExpectationResult {
             self.allowsStaleReads = expectations.serializableReadsMayBeStale
             self.hasRestore = !course.timeline.restores.isEmpty
             self.hasLostQuorum =
-                course.vacancies.contains { $0.withoutQuorum > 0 }
+                (course.vacancies + course.furtherServices.flatMap(\.possibleVacancies)).contains {
+                    $0.withoutQuorum > 0
+                }
                 || course.writes.outages.contains { $0.withoutQuorum > 0 }
         }
     }

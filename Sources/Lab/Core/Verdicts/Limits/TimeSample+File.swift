@@ -1,9 +1,9 @@
-import Histories
+package import Histories
 import Timelines
 
-/// `set.json` has the bounds, and for its older readers the figures that follow from them.
+/// Beside the bounds, `set.json` keeps the lengths of `verdict.json` for the programs that read them.
 extension TimeSample: Codable {
-    private struct Fields: Codable {
+    struct StoredFields: Sendable, Codable {
         /// Nil in the files of 0.5.0 and earlier.
         var bounds: Bounds?
         var length: Int64
@@ -16,61 +16,66 @@ extension TimeSample: Codable {
         var isCutShort: Bool?
     }
 
-    /// Converts a sample of 0.5.0 or earlier, which has a length in place of bounds.
+    /// A sample from the fields of a file; without bounds, they follow from its length.
     package init(
         _ length: Int64,
         isOver: Bool = true,
         isCutShort: Bool = false,
         harnessDelay: Int64 = 0,
         uncertainty: Int64? = nil,
-        interimClaims: Int = 0
+        lowerEnd: Int64? = nil,
+        interimClaims: Int = 0,
+        bounds: Bounds? = nil
     ) {
         let most = isOver || isCutShort ? max(0, length) : nil
         let reason: UnknownReason = harnessDelay > 0 ? .lateLab : .resolution
+        let former = Bounds(
+            least: max(0, length &- harnessDelay &- (uncertainty ?? 0)),
+            most: most,
+            reasons: [(most == nil ? .endNotSeen : reason).clause]
+        )
         self.init(
-            bounds: Bounds(
-                least: max(0, length &- harnessDelay &- (uncertainty ?? 0)),
-                most: most,
-                reasons: [(most == nil ? .endNotSeen : reason).clause]
-            ),
+            bounds: bounds ?? former,
             harnessDelay: harnessDelay,
             isCutShort: isCutShort,
             interimClaims: interimClaims
         )
+        self.stored = StoredFields(
+            length: length,
+            isOver: isOver,
+            harnessDelay: harnessDelay,
+            uncertainty: uncertainty,
+            lowerEnd: lowerEnd
+        )
     }
 
     package init(from decoder: any Decoder) throws {
-        let fields = try Fields(from: decoder)
-        let isCutShort = fields.isCutShort ?? false
-        let former = TimeSample(
+        let fields = try StoredFields(from: decoder)
+        let sample = TimeSample(
             fields.length,
             isOver: fields.isOver,
-            isCutShort: isCutShort,
+            isCutShort: fields.isCutShort ?? false,
             harnessDelay: fields.harnessDelay,
-            uncertainty: fields.uncertainty
-        )
-        let sample = TimeSample(
-            bounds: fields.bounds ?? former.bounds,
-            harnessDelay: fields.harnessDelay,
-            isCutShort: isCutShort,
-            interimClaims: fields.interimClaims ?? 0
+            uncertainty: fields.uncertainty,
+            lowerEnd: fields.lowerEnd,
+            interimClaims: fields.interimClaims ?? 0,
+            bounds: fields.bounds
         )
         self = fields.isSameTerm ?? false ? sample.withoutElection : sample
     }
 
     package func encode(to encoder: any Encoder) throws {
-        let least = self.bounds.least
-        let length = self.bounds.most ?? least &+ self.harnessDelay
-        try Fields(
-            bounds: self.bounds,
-            length: length,
-            isOver: self.bounds.most != nil && !self.isCutShort,
-            harnessDelay: self.harnessDelay,
-            uncertainty: max(0, length &- self.harnessDelay &- least),
-            lowerEnd: least < length ? least : nil,
-            interimClaims: self.hiddenElections > 0 ? self.hiddenElections : nil,
-            isSameTerm: self.lacksElection ? true : nil,
-            isCutShort: self.isCutShort ? true : nil
-        ).encode(to: encoder)
+        var fields =
+            self.stored
+            ?? StoredFields(
+                length: self.bounds.most ?? self.bounds.least,
+                isOver: self.bounds.most != nil && !self.isCutShort,
+                harnessDelay: self.harnessDelay
+            )
+        fields.bounds = self.bounds
+        fields.interimClaims = self.hiddenElections > 0 ? self.hiddenElections : nil
+        fields.isSameTerm = self.lacksElection ? true : nil
+        fields.isCutShort = self.isCutShort ? true : nil
+        try fields.encode(to: encoder)
     }
 }

@@ -15,8 +15,10 @@ package struct TimeSample: Sendable {
     let hiddenElections: Int
     /// Whether it is a time without a leader that no election ended.
     private(set) var lacksElection = false
+    /// Nil unless it comes from a file.
+    var stored: StoredFields?
 
-    package init(
+    init(
         bounds: Bounds,
         harnessDelay: Int64 = 0,
         isCutShort: Bool = false,

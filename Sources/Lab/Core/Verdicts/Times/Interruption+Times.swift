@@ -6,7 +6,9 @@ extension MeasuredPeriod {
     fileprivate init(of event: some Interruption) {
         self.init(event.time, bounds: event.bounds, wholeBounds: event.wholeBounds)
         self.withoutQuorum = event.withoutQuorum
-        self.possiblyServed = event.unknown.flatMap(event.counted.parts).length
+        let counted = event.counted
+        self.longestKnownPart =
+            event.unknown.gaps(in: event.time).map { counted.parts(of: $0).length }.max() ?? 0
         self.step = event.fault
     }
 }

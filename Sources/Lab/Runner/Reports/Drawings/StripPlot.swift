@@ -16,13 +16,13 @@ struct StripPlot {
     /// Nil if there are no samples.
     init?(_ measure: FaultMeasure, faults: [String], variants: [SetReport.Variant]) {
         let groups = faults.map { fault in
-            variants.map { $0.faults.first { $0.fault == fault }?.measures[measure.rawValue] }
+            variants.map { $0.faults.first { $0.fault == fault }?.upperBounds[measure.rawValue] }
         }
         guard groups.joined().contains(where: { $0 != nil }) else { return nil }
         // The plots of all measures share one scale.
         let longest = variants.flatMap(\.faults).filter { faults.contains($0.fault) }.flatMap {
             row in
-            FaultMeasure.tabulated.compactMap { row.measures[$0.rawValue]?.max }
+            FaultMeasure.tabulated.compactMap { row.upperBounds[$0.rawValue]?.max }
         }
         let bounds = variants.map { measure == .newLeader ? $0.electionBound : nil }
         self.measure = measure

@@ -33,6 +33,8 @@ package struct FaultSample: Sendable, Codable {
     package var times: [String: Int64]
     /// The least values of those times that are the upper end of a range.
     package var lowerEnds: [String: Int64]?
+    /// The bounds of those times that limits apply to; one value if they are narrow. Nil in older files.
+    var bounds: [String: Bounds]?
     /// The lower bounds of the waits whose end was not observed.
     var unfinished: [String: Int64] = [:]
     /// The parts of the times in which the lab itself was late.
@@ -53,25 +55,30 @@ package struct FaultSample: Sendable, Codable {
         self.times = times
     }
 
-    /// Records the upper bound, with the lower one unless the two are narrow.
-    fileprivate mutating func add(_ bounds: Bounds, as measure: FaultMeasure, resolution: Int64?) {
-        let name = measure.rawValue
-        guard let most = bounds.most else {
-            self.unfinished[name] = bounds.least
-            return
-        }
-        self.times[name] = most
-        guard !TimeResolution(resolution ?? 0).isNarrow(bounds) else { return }
-        self.lowerEnds = (self.lowerEnds ?? [:]).merging([name: bounds.least]) { $1 }
+    /// Narrow bounds count as their upper one, as in the tables of a run.
+    fileprivate mutating func add(_ bounds: Bounds?, as measure: FaultMeasure, resolution: Int64?) {
+        guard var bounds, self.times[measure.rawValue] != nil else { return }
+        let resolution = TimeResolution(max(resolution ?? 0, History.canaryInterval))
+        if resolution.isNarrow(bounds), let most = bounds.most { bounds = Bounds(exactly: most) }
+        bounds.reasons = []
+        self.bounds = (self.bounds ?? [:]).merging([measure.rawValue: bounds]) { $1 }
     }
 
-    /// The times, with the lower end of each range in place of the upper one.
-    var timesMin: [String: Int64] {
-        var times = self.times
-        for (name, least) in self.lowerEnds ?? [:] {
-            times[name] = times[name].map { min($0, max(0, least)) }
+    /// The bounds of each time that has an upper one, which tables show and comparisons use.
+    ///
+    /// For an older sample they follow from its lengths.
+    private var closedBounds: [String: Bounds] {
+        var all = self.times.reduce(into: [String: Bounds]()) { all, time in
+            all[time.key] = Bounds(least: self.lowerEnds?[time.key] ?? time.value, most: time.value)
         }
-        return times
+        all.merge(self.bounds ?? [:]) { $1 }
+        return all.filter { (0..<Int64.max / 2).contains($0.value.most ?? -1) }
+    }
+
+    var timesMax: [String: Int64] { self.closedBounds.compactMapValues(\.most) }
+
+    var timesMin: [String: Int64] {
+        self.closedBounds.mapValues { min(max(0, $0.least), $0.most ?? .max) }
     }
 
     func wait(_ subject: PercentileLimit.Subject) -> TimeSample? {
@@ -323,17 +330,6 @@ private struct VerdictFile: Decodable {
         var timeWithoutLeader: Int64?
         var timeToFirstWrite: Int64?
         var timeToFirstRead: Int64?
-
-        /// The time to a new leader, from its length in the files of 0.6.0 and earlier.
-        var election: Bounds? {
-            guard let length = self.timeToNewLeader else {
-                // If the old leader returned, a new one would have taken longer.
-                return self.timeWithoutLeader.map {
-                    Bounds(least: self.bounds?.least ?? $0, most: nil)
-                }
-            }
-            return self.bounds ?? Bounds(least: self.range?.min ?? length, most: length)
-        }
     }
 
     struct Span: Decodable {
@@ -350,20 +346,18 @@ private struct VerdictFile: Decodable {
         var fault: Int?
 
         var wait: TimeSample? {
-            guard let length = self.length ?? self.range?.max ?? self.lengthMin else { return nil }
-            let former = TimeSample(
-                length,
-                isOver: self.lowerBound.map(!) ?? (self.ended == true && self.length != nil),
-                isCutShort: self.length == nil,
-                harnessDelay: self.harnessDelay ?? 0,
-                uncertainty: self.uncertainty ?? self.range.map { length &- $0.min }
-            )
-            return TimeSample(
-                bounds: self.bounds ?? former.bounds,
-                harnessDelay: self.harnessDelay ?? 0,
-                isCutShort: self.length == nil,
-                interimClaims: self.interimClaims ?? 0
-            )
+            (self.length ?? self.range?.max ?? self.lengthMin).map {
+                .init(
+                    $0,
+                    isOver: self.lowerBound.map(!) ?? (self.ended == true && self.length != nil),
+                    isCutShort: self.length == nil,
+                    harnessDelay: self.harnessDelay ?? 0,
+                    uncertainty: self.uncertainty,
+                    lowerEnd: self.range?.min,
+                    interimClaims: self.interimClaims ?? 0,
+                    bounds: self.bounds
+                )
+            }
         }
     }
 
@@ -420,15 +414,27 @@ private struct VerdictFile: Decodable {
             let late = self.failedRequestsAfter5s
             sample.failedRequestsAfter5s = isBalanced ? late?.application : late?.clients
             let leadership = self.leadership
-            if let bounds = leadership.election {
-                sample.add(bounds, as: .newLeader, resolution: resolution?.elections)
-            }
+            sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
+            sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader
             sample.times[FaultMeasure.firstWrite.rawValue] = leadership.timeToFirstWrite
             sample.times[FaultMeasure.firstRead.rawValue] = leadership.timeToFirstRead
             sample.times[FaultMeasure.catchUp.rawValue] = self.catchUp
-            if let outage = self.writeOutage, outage.length != 0, let bounds = outage.wait?.bounds {
-                sample.add(bounds, as: .writeOutage, resolution: resolution?.writeOutages)
+            let length = self.writeOutage?.length == 0 ? nil : self.writeOutage?.length
+            if self.writeOutage?.ended == true {
+                sample.times[FaultMeasure.writeOutage.rawValue] = length
+            } else {
+                sample.unfinished[FaultMeasure.writeOutage.rawValue] = length
             }
+            var lowerEnds: [String: Int64] = [:]
+            lowerEnds[FaultMeasure.newLeader.rawValue] = leadership.range?.min
+            lowerEnds[FaultMeasure.writeOutage.rawValue] = self.writeOutage?.range?.min
+            if !lowerEnds.isEmpty { sample.lowerEnds = lowerEnds }
+            sample.add(leadership.bounds, as: .newLeader, resolution: resolution?.elections)
+            sample.add(
+                self.writeOutage?.bounds,
+                as: .writeOutage,
+                resolution: resolution?.writeOutages
+            )
             if self.otherFaultsInWriteOutage != nil || self.overlappingWriteOutage != nil {
                 sample.sharesWriteOutage = true
             }

@@ -35,7 +35,7 @@ struct SetOverview: Sendable {
         let faults = (runs.first?.faults ?? []).map(\.fault).distinct.filter { fault in
             runs.allSatisfy { run in
                 let own = run.faults.filter { $0.fault == fault }
-                return !own.isEmpty && own.allSatisfy { $0.times[name] != nil }
+                return !own.isEmpty && own.allSatisfy { $0.timesMax[name] != nil }
             }
         }
         func distributions(
@@ -55,7 +55,7 @@ struct SetOverview: Sendable {
                 )
             }
         }
-        let measures = variants.map { distributions($0, \.times) }
+        let measures = variants.map { distributions($0, \.timesMax) }
         self.faults = faults
         self.measures = measures
         self.lowerEnds = variants.map { distributions($0, \.timesMin) }

@@ -61,8 +61,8 @@ extension SetReport {
 
     private var timesSection: Section? {
         func cell(_ measure: FaultMeasure, of row: Row) -> Cell {
-            guard let times = row.measures[measure.rawValue] else { return Cell("-") }
-            let least = row.lowerEnds?[measure.rawValue]
+            guard let times = row.upperBounds[measure.rawValue] else { return Cell("-") }
+            let least = row.lowerBounds?[measure.rawValue]
             func text(_ figure: KeyPath<Distribution, Int64>) -> String {
                 let most = times[keyPath: figure]
                 let bounds = Bounds(least: least?[keyPath: figure] ?? most, most: most)

@@ -96,7 +96,7 @@ extension SetReport {
         let name = FaultMeasure.newLeader.rawValue
         return self.timedVariants.flatMap { variant in
             variant.shownRows.compactMap { row -> String? in
-                guard let least = row.lowerEnds?[name], let most = row.measures[name] else {
+                guard let least = row.lowerBounds?[name], let most = row.upperBounds[name] else {
                     return nil
                 }
                 return
@@ -150,7 +150,7 @@ extension SetReport.Variant {
     /// The faults that have a figure in the table; of many, the most frequent.
     var shownRows: [SetReport.Row] {
         let rows = self.faults.filter { row in
-            FaultMeasure.tabulated.contains { row.measures[$0.rawValue] != nil }
+            FaultMeasure.tabulated.contains { row.upperBounds[$0.rawValue] != nil }
         }
         guard rows.count > SetReport.linesMax else { return rows }
         return Array(rows.sorted { $0.count > $1.count }.prefix(SetReport.linesMax))
@@ -170,8 +170,8 @@ extension SetReport.Distribution {
 extension SetReport.Row {
     fileprivate var cells: [String] {
         FaultMeasure.tabulated.map { measure in
-            guard let times = self.measures[measure.rawValue] else { return "-" }
-            let isRange = self.lowerEnds?[measure.rawValue] != nil
+            guard let times = self.upperBounds[measure.rawValue] else { return "-" }
+            let isRange = self.lowerBounds?[measure.rawValue] != nil
             let text = isRange ? "<=" + times.text(.up) : times.text(.toNearestOrAwayFromZero)
             return text + (times.count == self.count ? "" : " (\(times.count))")
         }

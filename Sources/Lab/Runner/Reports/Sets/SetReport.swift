@@ -34,6 +34,9 @@ package struct SetReport: SetResult {
         package let measures: [String: Distribution]
         /// The distributions of the lower ends, for the measures that have ranges.
         let lowerEnds: [String: Distribution]?
+        /// The distributions that the tables show; there are lower bounds only for measures with ranges.
+        let upperBounds: [String: Distribution]
+        let lowerBounds: [String: Distribution]?
         let failedRequests: RequestCount
         /// For runs of older versions, the same as `failedRequests`.
         let applicationRequests: RequestCount
@@ -103,19 +106,18 @@ package struct SetReport: SetResult {
         let all = measured.flatMap(\.faults)
         let rows = all.map(\.fault).distinct.map { fault in
             let own = samples[fault, default: []].joined()
-            var measures: [String: Distribution] = [:]
-            var lowerEnds: [String: Distribution] = [:]
-            for name in FaultMeasure.allCases.map(\.rawValue) {
-                measures[name] = Distribution(own.compactMap { $0.times[name] })
-                if own.contains(where: { $0.timesMin[name] != $0.times[name] }) {
-                    lowerEnds[name] = Distribution(own.compactMap { $0.timesMin[name] })
-                }
-            }
+            let lengths = Self.distributions(
+                most: own.map(\.times),
+                least: own.map { $0.times.merging($0.lowerEnds ?? [:]) { min($0, max(0, $1)) } }
+            )
+            let bounds = Self.distributions(most: own.map(\.timesMax), least: own.map(\.timesMin))
             return Row(
                 fault: fault,
                 count: own.count,
-                measures: measures,
-                lowerEnds: lowerEnds.isEmpty ? nil : lowerEnds,
+                measures: lengths.most,
+                lowerEnds: lengths.least,
+                upperBounds: bounds.most,
+                lowerBounds: bounds.least,
                 failedRequests: own.compactMap(\.failedRequests).sum,
                 applicationRequests: own.compactMap { $0.applicationRequests ?? $0.failedRequests }
                     .sum
@@ -143,6 +145,25 @@ package struct SetReport: SetResult {
                 expectations: results
             )
         )
+    }
+
+    /// The distributions of both ends of some samples; those of the lower ends only where they differ.
+    private static func distributions(
+        most: [[String: Int64]],
+        least: [[String: Int64]]
+    ) -> (most: [String: Distribution], least: [String: Distribution]?) {
+        var upper: [String: Distribution] = [:]
+        var lower: [String: Distribution] = [:]
+        for name in FaultMeasure.allCases.map(\.rawValue) {
+            let pairs = zip(least, most).compactMap { least, most in
+                most[name].map { (least: least[name] ?? $0, most: $0) }
+            }
+            upper[name] = Distribution(pairs.map(\.most))
+            if pairs.contains(where: { $0.least != $0.most }) {
+                lower[name] = Distribution(pairs.map(\.least))
+            }
+        }
+        return (upper, lower.isEmpty ? nil : lower)
     }
 
     /// The pooled samples of some runs; for elections, those of each service apart.
@@ -191,13 +212,14 @@ package struct SetReport: SetResult {
                         }
                     )
                 }
-                guard let first = medians(one, \.times), let second = medians(other, \.times) else {
+                guard let first = medians(one, \.timesMax), let second = medians(other, \.timesMax)
+                else {
                     return nil
                 }
                 let isSlower = first.median > second.median
                 // The missing samples of the faster variant may be its slowest.
                 let faster = self.samples[isSlower ? other : one][row.fault] ?? []
-                guard faster.joined().allSatisfy({ $0.times[measure.rawValue] != nil }) else {
+                guard faster.joined().allSatisfy({ $0.timesMax[measure.rawValue] != nil }) else {
                     return nil
                 }
                 // Unknown time must not make a variant the slower one.

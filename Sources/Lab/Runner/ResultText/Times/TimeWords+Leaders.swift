@@ -69,6 +69,6 @@ extension TimeWords {
     }
 
     private func lacksQuorum(_ election: ElectionTime) -> Bool {
-        self.times.hasQuorums && election.service == nil && election.period.isExcluded
+        (self.times.hasQuorums || election.service != nil) && election.period.isExcluded
     }
 }
