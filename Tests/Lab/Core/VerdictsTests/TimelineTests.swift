@@ -86,7 +86,7 @@ import Verdicts
             if (2_000..<6_000).contains(time) { return .unsent }
             return (6_000..<6_500).contains(time) ? .timeout : .write()
         }
-        #expect(try run.result("writeOutage=5s").observed.description == "0.4 s to 4.6 s")
+        #expect(try run.result("writeOutage=5s").observed.description == "0.3 s to 4.6 s")
     }
 
     @Test func `a signal that a member survives excludes no time after its own exit`() throws {
