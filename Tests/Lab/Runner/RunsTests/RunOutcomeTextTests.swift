@@ -71,7 +71,7 @@ import Verdicts
         let lines = try self.lines(restoring: 1..<8)
         #expect(!lines.contains { $0.contains("No fault") }, "\(lines)")
         for start in [
-            "OPERATION NEW", "restore a.db new cluster 6.5", "… after the restore ",
+            "OPERATION NEW", "restore a.db new cluster up to 6.6 s", "… after the restore ",
         ] {
             #expect(lines.contains { $0.hasPrefix(start) }, "\(lines)")
         }
