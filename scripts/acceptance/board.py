@@ -58,10 +58,11 @@ def kill_leader(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
         kill = lab.status()["activeFaults"][0]
         assert kill["resolved"] == [old], kill
         row = rf"^#{kill['id']} kill {old}new leader: "
-        if "term" in page.read("#faults li", rf"{row}(unaffected|none before|under|\d)"):
+        if "term" in page.read("#faults li", rf"{row}(unaffected|none before|under|up to|\d)"):
             # etcd waits for its election timeout; ternd notices a dead leader sooner.
-            outage = r"([5-9]\d\d ms|[\d.]+ s)" if lab.store == "etcd" else r"((under )?[\d.]+ m?s|none)"
-            page.read("#faults li", rf"{row}(under )?[\d.]+ m?s \(n\d, term \d+\)write outage: {outage}$")
+            start = r"(under |up to |[\d.]+ m?s to )?"
+            outage = rf"{start}([5-9]\d\d ms|[\d.]+ s)" if lab.store == "etcd" else rf"({start}[\d.]+ m?s|none)"
+            page.read("#faults li", rf"{row}{start}[\d.]+ m?s \(n\d, term \d+\)write outage: {outage}$")
             return old
         lab.tern("heal --all")
     raise AssertionError("the board never showed the leader")
@@ -464,7 +465,7 @@ def check_laptop(lab: Lab) -> None:
     for members in (3, 5):
         page = stage(lab, members)
         page.screen(1366, 650)
-        page.read("#failover", r"^Last failover: (under\s)?[\d.]+\sm?safter #\d+ ")
+        page.read("#failover", r"^Last failover: (under\s|up\sto\s|[\d.]+\sm?s\sto\s)?[\d.]+\sm?safter #\d+ ")
         # The box with a result must cover nothing either.
         page.click("#save")
         page.click("#result.holds summary")

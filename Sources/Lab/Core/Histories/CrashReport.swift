@@ -16,7 +16,7 @@ package struct CrashReport: Sendable, Hashable {
     /// Whether only a dying process prints it; a program may also log a Python, Java or Rust trace and go on.
     package private(set) var isAlwaysFatal = false
 
-    /// The report of Go, Swift, Python, Java or Rust with which the lines end; nil if other output follows it.
+    /// The report of Go, Swift, Python, Java, Rust or Node.js with which the lines end; nil if other output follows it.
     ///
     /// Without a trace, a line is Go's report only if the process exited with Go's `status`.
     package init?(endOf lines: [String], status: Int32?) {
@@ -33,7 +33,7 @@ package struct CrashReport: Sendable, Hashable {
         } else if let cause = lines.lastIndex(where: Self.beginsSwiftReport) {
             (self.cause, self.isAlwaysFatal) = (cause, true)
         } else if let cause = PythonReport.cause(atEndOf: lines, status: status)
-            ?? Self.java(lines) ?? Self.rust(lines)
+            ?? Self.java(lines) ?? Self.rust(lines) ?? Self.node(lines)
         {
             self.cause = cause
         } else {
@@ -79,6 +79,15 @@ package struct CrashReport: Sendable, Hashable {
     private static func java(_ lines: [String]) -> Int? {
         let first = lines.lastIndex { !$0.hasPrefix("\t") && !$0.hasPrefix("Caused by: ") }
         return first.flatMap { lines[$0].hasPrefix("Exception in thread \"main\"") ? $0 : nil }
+    }
+
+    /// The error, its frames, and last the runtime's version.
+    private static func node(_ lines: [String]) -> Int? {
+        guard lines.last?.hasPrefix("Node.js v") ?? false else { return nil }
+        let error = lines.indices.dropLast().last {
+            !lines[$0].hasPrefix(" ") && lines[$0 + 1].hasPrefix("    at ")
+        }
+        return error ?? lines.count - 1
     }
 
     /// The message, and then a note on backtraces or the indented backtrace.

@@ -34,6 +34,8 @@ struct ClientLoad: CustomStringConvertible {
     var hasCanary = true
     var timeout: Int64 = 1_000
     var seed: UInt64 = 1
+    /// The time for which the canary goes on after the workload.
+    var overtime: Int64 = 0
     /// Whether it appends to lists in transactions instead.
     var hasTransactions = false
 
@@ -97,7 +99,8 @@ struct ClientLoad: CustomStringConvertible {
         for member in 1...3 {
             var pace = CanaryPace(openMax: 2, timeout: self.timeout * TimedRun.millisecond)
             var ends: [Int64] = []
-            for call in stride(from: Int64(33 * member), to: Self.duration, by: 100) {
+            for call in stride(from: Int64(33 * member), to: Self.duration + self.overtime, by: 100)
+            {
                 for end in ends where end <= call { pace.end() }
                 ends.removeAll { $0 <= call }
                 guard pace.begin(at: call * TimedRun.millisecond) else { continue }

@@ -7,6 +7,8 @@ import Testing
     private static let python = "Traceback:\n  File \"a.py\", line 1\n    ask()\nOSError: refused"
     private static let java =
         "Exception in thread \"main\" java.io.IOException\n\tat A.main(A.java:3)"
+    private static let node =
+        "/a.js:3\nTypeError: b is null\n    at main (/a.js:3:1)\nNode.js v20.20.2"
     private static let rust =
         "thread 'main' panicked at a.rs:2:5:\nlost\nnote: run with `RUST_BACKTRACE=1` to display"
 
@@ -14,7 +16,7 @@ import Testing
         CrashReport(endOf: text.split(separator: "\n").map(String.init), status: status)
     }
 
-    @Test(arguments: [(go, 1), (python, 4), (java, 1), (rust, 1)])
+    @Test(arguments: [(go, 1), (python, 4), (java, 1), (rust, 1), (node, 2)])
     func `a report counts only at the end of a log`(text: String, cause: Int) {
         #expect(self.report("ready\n" + text)?.cause == cause)
         #expect(self.report(text + "\nlost the quorum (exiting)") == nil)

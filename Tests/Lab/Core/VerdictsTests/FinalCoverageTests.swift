@@ -52,6 +52,9 @@ import Verdicts
             self.history.complete(id, outcome: .fail, error: label, at: self.time + 1)
         }
 
+        /// Lets 100 ms pass without a request.
+        mutating func wait() { self.time += 100_000_000 }
+
         mutating func sendToBoth(_ name: String) throws {
             for member in ["db1", "db2", "db1"] { try self.send(name, to: member) }
         }
@@ -129,6 +132,7 @@ import Verdicts
         for _ in 0..<10 {
             try script.send("put")
             try script.send("incr", error: "locked")
+            script.wait()
         }
         script.record(RunPhase.recovery)
         try script.proveProgress()

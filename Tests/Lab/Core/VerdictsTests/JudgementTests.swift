@@ -380,8 +380,8 @@ private struct Sketch {
 
     @Test(
         arguments: [
-            (Int64(3_000_000_000), RunStatus.holds, "2s"),
-            (7_000_000_000, .violated, "6s"),
+            (Int64(3_000_000_000), RunStatus.holds, "2.0 s"),
+            (7_000_000_000, .violated, "6.0 s"),
             (nil, .violated, "never"),
         ] as [(Int64?, RunStatus, String)]
     )
@@ -398,7 +398,7 @@ private struct Sketch {
         #expect(result.observed.description == observed)
     }
 
-    @Test(arguments: [(Int64(20_000_000_000), "19s"), (nil, "never")] as [(Int64?, String)])
+    @Test(arguments: [(Int64(20_000_000_000), "19.0 s"), (nil, "never")] as [(Int64?, String)])
     func `a vacancy goes on when a harmless fault begins`(
         successor: Int64?,
         observed: String
@@ -501,7 +501,7 @@ private struct Sketch {
         let result = try #require(
             sketch.verdict(expectations).results.first { $0.name == .newLeaderWithin }
         )
-        #expect(result.observed.description == "450ms")
+        #expect(result.observed.description == "0.5 s")
         #expect(result.status == .violated)
     }
 }

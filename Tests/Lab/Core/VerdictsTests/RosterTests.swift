@@ -116,6 +116,26 @@ private struct Run {
         }
     }
 
+    /// The writes go to n2, so an outage is certain only if the other members refuse too.
+    mutating func refuseAtOthers(during outage: Range<Int64>) {
+        let key = self.history.symbols.intern("a")
+        let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
+        for time in stride(from: outage.lowerBound, to: outage.upperBound, by: 100) {
+            for member: Int16 in [0, 2] {
+                let call = time * Self.millisecond
+                let id = self.history.invoke(
+                    process: 1,
+                    member: member,
+                    label: 0,
+                    transaction: put,
+                    at: call
+                )
+                self.history.complete(id, outcome: .fail, error: 0, at: call + 1)
+            }
+        }
+        self.history.operations.sort { $0.call < $1.call }
+    }
+
     /// The verdict with a limit of one second on elections and on write outages.
     var judgement: Judgement {
         var run = self
@@ -370,10 +390,11 @@ extension Range<Int64> {
         try self.failRestore()
         self.run.fault("pause n3", ["n3"], 9_000..<12_000)
         self.run.write(except: 9_000..<12_000)
+        self.run.refuseAtOthers(during: 9_000..<12_000)
         let course = self.run.course
         let limit = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond)
         #expect(limit.check(course).status == .violated)
-        #expect(course.outages.map(\.failedRequests.total.failed) == [0, 30])
+        #expect(course.outages.map(\.failedRequests.total.failed) == [0, 90])
         #expect(course.outages.map(\.areOutagesCutShort) == [false, false])
     }
 
@@ -500,6 +521,7 @@ extension Range<Int64> {
         self.run.restore(at: 3_000)
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: 2_000..<end, restoredAt: 3_000)
+        self.run.refuseAtOthers(during: 2_000..<end)
         let verdict = self.run.judgement
         #expect(verdict.status == status, "\(verdict.sentence)")
         #expect(verdict.restores.map(\.timeToResume) == [(end - 2_000 + 1) * Run.millisecond])

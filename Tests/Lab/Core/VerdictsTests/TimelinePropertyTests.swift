@@ -53,7 +53,14 @@ import Verdicts
             )
             #expect(course.writes.resolution == plain.writes.resolution)
             for (result, first) in zip(judgement.results, judgements[0].results) {
-                #expect(result.observed == first.observed, "\(result.name)")
+                // Only the rounding of a time depends on its limit.
+                if case .time(let bounds, _) = result.observed,
+                    case .time(let other, _) = first.observed
+                {
+                    #expect(bounds == other, "\(result.name)")
+                } else {
+                    #expect(result.observed == first.observed, "\(result.name)")
+                }
             }
         }
     }

@@ -1,5 +1,6 @@
 import Histories
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct UnservedKeyTests {
@@ -16,5 +17,21 @@ import Verdicts
         (expectations.linearizable, expectations.progress) = (false, true)
         let doubts = Judgement(of: run.history, held: expectations).undecided
         #expect(doubts.contains { $0.reason == .noRecovery } == isDoubted)
+    }
+
+    @Test func `a lost shard with the canary's key violates no limit after the load`() throws {
+        let run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
+            time >= 9_000 && (key < 0 || key % 3 == 1) ? .refused : .served
+        }
+        #expect(try run.result("writeOutage=2s").status == .inconclusive)
+    }
+
+    @Test func `the outage of a shard is dated by its first failure`() throws {
+        let run = ClientLoad(keys: 1_000).run { time, _, key in
+            (6_000..<10_000).contains(time) && key % 3 == 1 ? .refused : .served
+        }
+        let outage = try #require(run.course.writes.outages.first)
+        #expect(outage.time.lowerBound >= 6_000 * TimedRun.millisecond)
+        #expect(outage.bounds.status(under: 3_900 * TimedRun.millisecond) == .inconclusive)
     }
 }

@@ -119,7 +119,7 @@ import Testing
         text.replacing(/\s+/, with: " ").replacing(
             /(still )?leads in term \d+( after [\d.]+ \w+)?/,
             with: "leads"
-        ).replacing(/(under )?\d+([.,]\d+)*( ?(ms|µs|s)\b)?/, with: "#")
+        ).replacing(/(under |up to )?\d+([.,]\d+)*( ?(ms|µs|s)\b)?/, with: "#")
             .replacing("# to #", with: "#").replacing("# (same)", with: "#")
             .trimmingCharacters(in: [" ", "…"])
     }

@@ -21,6 +21,10 @@ struct PartialOutages {
     private static let sporadicShareMax = 0.25
 
     private var times: [Range<Int64>] = []
+    /// The starts of the failures, ascending.
+    private var failures: [Int64] = []
+    /// From then on, only the canary asks, for its one key.
+    private var workloadEnd = Int64.max
 
     /// etcd has no shards.
     init(of wanted: OperationClass, in requests: LoadRequests, beside search: OutageSearch) {
@@ -28,6 +32,8 @@ struct PartialOutages {
             let keys = KeyRequests(of: wanted, in: requests, beside: search)
         else { return }
         self.times = Self.times(in: keys.failures[...], of: keys, beside: search.gaps).merged
+        self.failures = keys.failures.map(\.time.lowerBound)
+        self.workloadEnd = requests.sent.last { !$0.isCanary }?.call ?? .max
     }
 
     /// Divides failures at their longest pauses until each part is one series, or too short.
@@ -105,11 +111,16 @@ struct PartialOutages {
             let others = gaps.overlapping(partial)
             // Another key was served at the end of each, even if the next began at once.
             let served = others.dropLast().map { $0.time.upperBound..<$0.time.upperBound + 1 }
-            let unknown = others.map(\.time).gaps(in: partial) + served
             let time = (others.map(\.time) + [partial]).merged[0]
+            let ofCanary = [time].parts(of: self.workloadEnd..<Int64.max)
+            let unknown = (others.map(\.time).gaps(in: partial) + served + ofCanary).merged
+            // It may have begun earlier, but the step that it belongs to is that of its first failure.
+            let firstFailure = self.failures[self.failures.countInFront { $0 < time.lowerBound }...]
+                .first
+            let onset = min(firstFailure ?? .max, others.first?.time.lowerBound ?? .max)
             let endsWithLoad = partial.upperBound > load.upperBound - Self.margin
             let joined = OutageSearch.Gap(
-                time: time,
+                time: time.contains(onset) ? onset..<time.upperBound : time,
                 start: min(time.lowerBound, others.first?.start ?? .max),
                 isClosed: !endsWithLoad && others.allSatisfy(\.isClosed),
                 isOutage: true,

@@ -13,7 +13,10 @@ extension History {
         var started: Set<Int16> = []
         var servers: Set<Int16> = []
         var refusers: Set<Int16> = []
-        for operation in self.operations.prefix(while: { $0.call < firstFault })
+        let final = self.labels.firstIndex(of: Self.finalLabel)
+        for operation in self.operations.prefix(while: {
+            $0.call < firstFault && Int($0.label) != final
+        })
         where operation.member >= 0 && !self.wasWithheld(operation) {
             let isWanted = self.operationClass(operation) == wanted
             if operation.outcome == .ok {

@@ -18,7 +18,8 @@ extension Member {
         let preset = self.hasConfigurationFile ? nil : storage.dataDirectory
         guard let directory = self["data-dir"] ?? preset else {
             let mayBeSet = self.launch.variables.isOpen && !self.hasConfigurationFile
-            return mayBeSet ? storage.mediumOfUnknownPath : storage.medium(of: "default.etcd")
+            let medium = storage.medium(of: "default.etcd")
+            return mayBeSet ? max(storage.mediumOfUnknownPath, min(medium, .unknown)) : medium
         }
         return storage.medium(of: "\(directory)/member")
     }
