@@ -10,7 +10,7 @@ import Verdicts
         lost: Range<Int64>,
         isDoubted: Bool
     ) {
-        let run = ClientLoad(keys: 1_000).run { time, _, key in
+        let run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
             lost.contains(time) && key % 3 == 1 ? .refused : .served
         }
         var expectations = Expectations()
@@ -22,6 +22,13 @@ import Verdicts
     @Test func `a lost shard with the canary's key violates no limit after the load`() throws {
         let run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
             time >= 9_000 && (key < 0 || key % 3 == 1) ? .refused : .served
+        }
+        #expect(try run.result("writeOutage=2s").status == .inconclusive)
+    }
+
+    @Test func `the canary alone proves no outage of a system that has lost keys before`() throws {
+        let run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
+            time >= 9_000 && key % 3 == 1 || time >= 17_000 ? .refused : .served
         }
         #expect(try run.result("writeOutage=2s").status == .inconclusive)
     }

@@ -42,6 +42,7 @@ import Workloads
         ("['a.*b']", #"write {pattern: "a.*b"} if it is one, or else {literal: "a.*b"}"#),
         ("['a, b.+']", #"{pattern: "a, b.+"}"#), ("['a|b']", "looks like"),
         ("['a |b']", "looks like"), ("['a| b']", "looks like"),
+        (#"['term \d']"#, "looks like"), ("['(?i)a']", "looks like"),
         ("[{pattern: 'a('}]", #""a(" is not a valid regular expression"#),
         ("[{pattern: a, literal: b}]", "needs either"), ("[{}]", "needs either"),
         ("installed snapshot", #"write it as ["installed snapshot"]"#),

@@ -106,19 +106,25 @@ struct PartialOutages {
 
     /// Adds these times to the gaps of all keys, and joins those that they overlap.
     func added(to gaps: [OutageSearch.Gap], during load: Range<Int64>) -> [OutageSearch.Gap] {
-        var gaps = gaps
-        for partial in self.times.parts(of: load) {
+        guard !self.times.isEmpty else { return gaps }
+        let end = min(load.upperBound, self.workloadEnd)
+        var gaps = gaps.map { gap in
+            // The canary's key may be among the lost ones.
+            var gap = gap
+            gap.unknown += [gap.time].parts(of: end..<Int64.max).unknown(because: .someKeys)
+            return gap
+        }
+        for partial in self.times.parts(of: load.clamped(to: Int64.min..<end + 1)) {
             let others = gaps.overlapping(partial)
             // Another key was served at the end of each, even if the next began at once.
             let served = others.dropLast().map { $0.time.upperBound..<$0.time.upperBound + 1 }
             let time = (others.map(\.time) + [partial]).merged[0]
-            let ofCanary = [time].parts(of: self.workloadEnd..<Int64.max)
-            let unknown = (others.map(\.time).gaps(in: partial) + served + ofCanary).merged
+            let unknown = others.map(\.time).gaps(in: partial) + served
             // It may have begun earlier, but the step that it belongs to is that of its first failure.
             let firstFailure = self.failures[self.failures.countInFront { $0 < time.lowerBound }...]
                 .first
             let onset = min(firstFailure ?? .max, others.first?.time.lowerBound ?? .max)
-            let endsWithLoad = partial.upperBound > load.upperBound - Self.margin
+            let endsWithLoad = partial.upperBound > end - Self.margin
             let joined = OutageSearch.Gap(
                 time: time.contains(onset) ? onset..<time.upperBound : time,
                 start: min(time.lowerBound, others.first?.start ?? .max),

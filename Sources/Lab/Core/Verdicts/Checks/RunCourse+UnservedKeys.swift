@@ -10,12 +10,18 @@ extension RunCourse {
     ///
     /// The proof of progress writes only one key, and a shard that refuses writes may still serve the final reads.
     var unservedKeys: Undecided? {
-        guard let outage = self.writes.outages.last, !outage.isClosed else { return nil }
+        guard let outage = self.writes.outages.first(where: { !$0.isClosed && $0.isPartial }) else {
+            return nil
+        }
         let lastHeal = self.faults.map { $0.end ?? .max }.max() ?? .min
         let start = max(outage.time.lowerBound, lastHeal)
-        guard outage.length(because: .someKeys) > Self.recoveryMax,
-            start < outage.time.upperBound - Self.recoveryMax
-        else { return nil }
+        guard start < outage.time.upperBound - Self.recoveryMax else { return nil }
+        let late = start + Self.recoveryMax..<outage.time.upperBound
+        let keptFailing = self.history.operations.contains {
+            $0.outcome != .ok && late.contains($0.call)
+                && $0.process < History.firstFinalReadProcess
+        }
+        guard keptFailing else { return nil }
         return Undecided(
             .noRecovery,
             "Writes to some keys failed from \(self.clock.moment(outage.time.lowerBound)) to the end of the"

@@ -74,6 +74,7 @@ enum LogTextDescription {
 
     /// Many formats of logs divide their columns by a bar between spaces.
     private static func looksLikePattern(_ text: String) -> Bool {
-        text.contains(".*") || text.contains(".+") || text.contains(/(^|[^ ])\||\|([^ ]|$)/)
+        [".*", ".+", "\\d", "\\s", "\\w", "(?"].contains { text.contains($0) }
+            || text.contains(/(^|[^ ])\||\|([^ ]|$)/)
     }
 }
