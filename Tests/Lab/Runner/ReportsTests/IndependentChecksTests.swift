@@ -92,15 +92,15 @@ import Verdicts
         let report = RunReport(run.judgement, details: RunDetails())
         var (same, different) = (report, report)
         var count = 1_000
-        same.result.reword { "word1000" }
+        same.result.reword { "Word1000" }
         different.result.reword {
             count += 1
-            return "word\(count)"
+            return "Word\(count)"
         }
         let texts = self.texts(of: same)
-        #expect(texts.allSatisfy { $0.contains("word1000") || run == .holds })
+        #expect(texts.allSatisfy { $0.contains("Word1000") || run == .holds })
         #expect(
-            self.texts(of: different).map { $0.replacing(/word\d{4}/, with: "word1000") } == texts
+            self.texts(of: different).map { $0.replacing(/Word\d{4}/, with: "Word1000") } == texts
         )
     }
 
