@@ -135,6 +135,7 @@ import Verdicts
             script.wait()
         }
         script.record(RunPhase.recovery)
+        script.record(RunPhase.final)
         try script.proveProgress()
         let judgement = script.judgement(writeOutage: 1)
         try #require(judgement.results.first { $0.name == .writeOutage }?.status == .inconclusive)
