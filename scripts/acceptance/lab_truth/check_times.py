@@ -1,6 +1,7 @@
 """The lab's outages, elections, recovery times and limits must agree with the true ones."""
 import math
 from collections.abc import Iterator
+from typing import Any
 
 from . import figures, quorum
 from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE, TICK, Bounds
@@ -71,13 +72,22 @@ def check_elections(run: Run) -> Iterator[Disagreement]:
                                    ELECTION_TOLERANCE, run.load)
 
 
+def has_greatest_bound(row: dict[str, Any], others: list[dict[str, Any]]) -> bool:
+    most = row.get("bounds", {"max": 0})["max"]
+    return most is None or all((entry["bounds"]["max"] or 0) <= most for entry in others)
+
+
 def check_rows(run: Run) -> Iterator[Disagreement]:
     for step in run.steps:
         if not step.report["tookEffect"] or step.report["requested"].get("to") is None or step.instances:
             continue
         own = [entry for entry in run.verdict["writeOutages"] or [] if entry["fault"] == step.report["id"]]
-        in_row = (step.report["writeOutage"] or {"length": 0})["length"] / 1e9
+        row = step.report["writeOutage"] or {"length": 0}
+        in_row = row["length"] / 1e9
         listed = max((entry["length"] / 1e9 for entry in own), default=0)
+        # The row has the outage with the greatest upper bound, which can begin before its first request.
+        if any(entry["length"] == row["length"] for entry in own) and has_greatest_bound(row, own):
+            continue
         # Without an outage, a row has the gap of its election, which is below the floor.
         is_short = not own and in_row <= (run.verdict["resolution"]["writeOutages"] or 0) / 1e9
         if in_row != listed and not is_short:
