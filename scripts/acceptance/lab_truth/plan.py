@@ -266,7 +266,9 @@ class Plan:
             expectations["isolation"] = self.isolation
         else:
             expectations["linearizable"] = not self.allows_stale_reads
-        size = {"writesPerKey": 20} if self.workload == "set" else {"keys": self.habits["keys"]}
+        # A transaction needs two keys.
+        keys = max(self.habits["keys"], 2 if self.workload == "append" else 1)
+        size = {"writesPerKey": 20} if self.workload == "set" else {"keys": keys}
         return {"workload": {"kind": self.workload, **size}, **load}
 
     def own_workload(self) -> Document:
