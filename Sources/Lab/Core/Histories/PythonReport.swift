@@ -1,4 +1,6 @@
-/// Finds Python's report of an exception, which has one of two forms:
+/// Finds Python's report of an exception.
+///
+/// It has one of two forms:
 ///
 ///     Traceback (most recent call last):        + Exception Group Traceback (most recent call last):
 ///       File "a.py", line 9, in <module>        |   File "a.py", line 9, in <module>

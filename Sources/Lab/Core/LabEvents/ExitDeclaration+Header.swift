@@ -10,6 +10,7 @@ extension ExitDeclaration {
     /// - Parameters:
     ///   - service: Nil for the store.
     ///   - isDeclared: Whether the user wrote it, even if it equals the default.
+    /// - Returns: Its rules, and whether they are the user's.
     package func fields(forService service: String?, isDeclared: Bool) -> [LabEvent.Field] {
         let words = self.rules.map {
             $0.statuses.map(\.word).joined(separator: ",") + ":"

@@ -22,7 +22,9 @@ import Verdicts
             self.history.events.append(event.event(at: self.time))
         }
 
-        /// The requests `get` and `list` are reads. The lab sends those with a label.
+        /// The requests `get` and `list` are reads.
+        ///
+        /// The lab sends those with a label.
         mutating func send(
             _ name: String,
             to member: String = "db1",

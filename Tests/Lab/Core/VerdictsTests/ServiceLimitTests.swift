@@ -6,7 +6,9 @@ import Testing
 import Timelines
 import Verdicts
 
-/// The first service, db, keeps its leader. That of the service b is killed at 4 s, and replaced at 8 s.
+/// The first service, db, keeps its leader.
+///
+/// That of the service b is killed at 4 s, and replaced at 8 s.
 @Suite struct ServiceLimitTests {
     private var killed = ["b1"]
     private var claims: [(String, String, Int64, Int64)] = [

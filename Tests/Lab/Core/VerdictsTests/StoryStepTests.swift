@@ -5,7 +5,9 @@ import LabEvents
 import Testing
 import Verdicts
 
-/// The steps that an explanation names. Times are seconds, and the load lasts from 0 to 100.
+/// The steps that an explanation names.
+///
+/// Times are seconds, and the load lasts from 0 to 100.
 @Suite struct StoryStepTests {
     private typealias Steps = [(fault: String, time: Range<Int64>)]
 

@@ -80,7 +80,9 @@ import Testing
             self.expectHolds(result)
             #expect(
                 result.output.contains(
-                    try Regex(#"\#(leader.name) +(up to |[\d.]+ m?s to )?[\d.]+ m?s \(m\d, term \d+\)"#)
+                    try Regex(
+                        #"\#(leader.name) +(up to |[\d.]+ m?s to )?[\d.]+ m?s \(m\d, term \d+\)"#
+                    )
                 ),
                 "\(result.output)"
             )

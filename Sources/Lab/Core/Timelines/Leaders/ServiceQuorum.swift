@@ -6,7 +6,9 @@ import Faults
 struct ServiceQuorum {
     /// The times in which the steps left none of its members running, ascending.
     private(set) var excluded: [Range<Int64>] = []
-    /// Those in which they left no majority connected. A pair that needed both members could never fail over.
+    /// Those in which they left no majority connected.
+    ///
+    /// A pair that needed both members could never fail over.
     private(set) var unknown: [UnknownTime] = []
 
     init(of members: [String], _ states: ClusterStates, until end: Int64) {

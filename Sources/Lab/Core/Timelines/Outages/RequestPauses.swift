@@ -13,7 +13,9 @@ struct RequestPauses {
         var asked: [Range<Int64>]
     }
 
-    /// A longer pause may hide a time of service. It lets a client with the default timeout try again.
+    /// A longer pause may hide a time of service.
+    ///
+    /// It lets a client with the default timeout try again.
     private static let pauseMax: Int64 = 1_500_000_000
     /// The same if a step or an exit falls into the pause, since that may have begun a second outage.
     private static let pauseAtOnsetMax: Int64 = 500_000_000

@@ -6,7 +6,9 @@ package import Results
 ///
 /// A check may read the results of others, but never changes them. `Findings` combines them in any order.
 package struct CheckResult: Sendable {
-    /// What a check claims if it finds nothing. Reports list the findings in this order.
+    /// What a check claims if it finds nothing.
+    ///
+    /// Reports list the findings in this order.
     package enum Claim: Sendable, Hashable, Comparable {
         /// It comes first, because a late lab may be why a fault or a limit failed.
         case labWasOnTime

@@ -12,7 +12,9 @@ struct ExitAdvice {
 
     private var entries: [Entry] = []
 
-    /// Adds an exit. `excused` has the exits of its service that are already excused, because the key replaces them.
+    /// Adds an exit.
+    ///
+    /// `excused` has the exits of its service that are already excused, because the key replaces them.
     mutating func add(
         _ crash: MemberCrash,
         status: Int32,

@@ -5,7 +5,9 @@ import LabEvents
 import Timelines
 
 extension Findings {
-    /// Runs all checks of a run. Those of a later group read the findings of the earlier ones.
+    /// Runs all checks of a run.
+    ///
+    /// Those of a later group read the findings of the earlier ones.
     init(
         of course: RunCourse,
         held expectations: Expectations,

@@ -39,6 +39,7 @@ struct StorySteps {
     /// A line each for the first two steps from `time` on and for the latest ones; the others share lines.
     ///
     /// - Parameter time: The last moment at which all was still well, if that is known.
+    /// - Returns: The lines of an explanation.
     func moments(from time: Int64? = nil) -> [Moment] {
         let next = self.steps.indices.filter { self.steps[$0].time.lowerBound >= time ?? .max }
         var chosen = Set(next.prefix(Self.linesMax - 1))

@@ -124,7 +124,9 @@ package struct ViolationStory: Sendable {
         self.moments = self.tellSteps(around: violation, in: words.course) + moments
     }
 
-    /// The steps between the first and the last part of a violation's evidence. One of them may become the focus.
+    /// The steps between the first and the last part of a violation's evidence.
+    ///
+    /// One of them may become the focus.
     private mutating func tellSteps(around violation: Violation, in course: RunCourse) -> [Moment] {
         let history = course.history
         let calls = violation.witness.filter(history.operations.indices.contains).map {

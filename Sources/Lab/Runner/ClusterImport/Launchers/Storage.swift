@@ -79,7 +79,9 @@ struct Storage {
         }
     }
 
-    /// Takes note of a command that may mount memory. The input does not show whether it succeeds.
+    /// Takes note of a command that may mount memory.
+    ///
+    /// The input does not show whether it succeeds.
     mutating func noteMount(by words: [String]) {
         guard words.contains(where: { $0.fileName == "mount" }),
             words.contains(where: { $0.contains(/tmpfs|ramfs|\/dev\/(shm|z?ram)/) })

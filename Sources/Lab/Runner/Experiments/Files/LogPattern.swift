@@ -15,7 +15,9 @@ package struct LogPattern: Sendable {
 
     /// The most CPU time that a pattern can save up, and so spend on one line, in nanoseconds.
     private static let allowanceMax: Int64 = 2_000_000_000
-    /// Each byte that is searched earns this much. An ordinary pattern needs a twentieth of it.
+    /// Each byte that is searched earns this much.
+    ///
+    /// An ordinary pattern needs a twentieth of it.
     private static let nanosecondsPerByte: Int64 = 1_000
     /// ICU reports its progress at nearly every character, and reading the clock is a system call.
     private static let reportsPerClockReading = 256

@@ -33,7 +33,9 @@ package struct FaultSample: Sendable, Codable {
     package var times: [String: Int64]
     /// The least values of those times that are the upper end of a range.
     package var lowerEnds: [String: Int64]?
-    /// The bounds of those times that limits apply to; one value if they are narrow. Nil in older files.
+    /// The bounds of those times that limits apply to; one value if they are narrow.
+    ///
+    /// Nil in older files.
     var bounds: [String: Bounds]?
     /// The lower bounds of the waits whose end was not observed.
     var unfinished: [String: Int64] = [:]

@@ -54,7 +54,9 @@ package struct LogLines {
         return Data(plain + rest)
     }
 
-    /// Drops the rest of an escape sequence of ECMA-48. One that is malformed loses only its ESC.
+    /// Drops the rest of an escape sequence of ECMA-48.
+    ///
+    /// One that is malformed loses only its ESC.
     private static func droppingSequence(from bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         switch bytes.first {
         case UInt8(ascii: "["):
