@@ -10,7 +10,7 @@ package struct FaultOutage: Sendable, Hashable {
         case kept(member: String)
         /// A leader with a higher term was seen; it may be the same member.
         case changed(member: String, term: Int64)
-        /// Nobody led any more within the fault's reach.
+        /// No new leader was seen before the next step began, or the run ended.
         case lost
     }
 

@@ -14,7 +14,7 @@ final class LogMatcher: Sendable {
     private static let intervalSeconds = 0.05
 
     private let search: Mutex<LogSearch>
-    /// Whoever waits for the end of the search.
+    /// The task that waits for the search to finish.
     private let waiter = Mutex<CheckedContinuation<Void, Never>?>(nil)
 
     /// Searches during `body`, which starts and stops the members.
