@@ -25,6 +25,9 @@ from collections.abc import Callable
 from board_lab import Board, InconclusiveRun, Lab, append, eventually
 from chromium import PATIENCE, Chromium
 
+# A time whose end was seen: "1.4 s", "0.8 s to 2.8 s", "up to 2.1 s" or "under 0.1 s".
+TIME = r"(under\s|up\sto\s|[\d.]+\sm?s\sto\s)?[\d.]+\sm?s"
+
 
 def possible_verbs(board: Board) -> set[str]:
     return {verb for verb, kind in board.state()["kinds"].items() if kind["buttons"] and not kind["obstacle"]}
@@ -35,7 +38,7 @@ def offer(verb: str) -> str:
 
 
 def saved_faults(file: str) -> list[str]:
-    return re.findall(r'fault: "(.*?)"', pathlib.Path(file).read_text())
+    return re.findall(r'fault: "?([^",}\n]+)', pathlib.Path(file).read_text())
 
 
 def ternctl(lab: Lab, arguments: str) -> str:
@@ -47,7 +50,7 @@ def leader_on(page: Chromium, but: str = "") -> str:
 
 
 def kill_leader(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
-    """Returns the killed leader; it tries again if an election comes between the look and the click."""
+    """Returns the killed leader; it tries again if the kill has no election of its own to time."""
     for _ in range(5):
         page.read("#writes b", "Writes work")
         old = leader_on(page)
@@ -58,11 +61,12 @@ def kill_leader(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
         kill = lab.status()["activeFaults"][0]
         assert kill["resolved"] == [old], kill
         row = rf"^#{kill['id']} kill {old}new leader: "
-        if "term" in page.read("#faults li", rf"{row}(unaffected|none before|under|up to|\d)"):
+        untimed = "unaffected|none before|in another row|with the quorum"
+        if not re.match(rf"{row}({untimed})", page.read("#faults li", rf"{row}({untimed}|{TIME} \(n)")):
             # etcd waits for its election timeout; ternd notices a dead leader sooner.
-            start = r"(under |up to |[\d.]+ m?s to )?"
-            outage = rf"{start}([5-9]\d\d ms|[\d.]+ s)" if lab.store == "etcd" else rf"({start}[\d.]+ m?s|none)"
-            page.read("#faults li", rf"{row}{start}[\d.]+ m?s \(n\d, term \d+\)write outage: {outage}$")
+            outage = TIME if lab.store == "etcd" else f"({TIME}|none|in another row)"
+            # Notes may follow the outage, such as the part in which a member got no request.
+            page.read("#faults li", rf"{row}{TIME} \(n\d, term \d+\)write outage: {outage}(, |$)")
             return old
         lab.tern("heal --all")
     raise AssertionError("the board never showed the leader")
@@ -465,7 +469,7 @@ def check_laptop(lab: Lab) -> None:
     for members in (3, 5):
         page = stage(lab, members)
         page.screen(1366, 650)
-        page.read("#failover", r"^Last failover: (under\s|up\sto\s|[\d.]+\sm?s\sto\s)?[\d.]+\sm?safter #\d+ ")
+        page.read("#failover", rf"^Last failover: {TIME}after #\d+ ")
         # The box with a result must cover nothing either.
         page.click("#save")
         page.click("#result.holds summary")

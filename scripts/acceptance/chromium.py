@@ -95,20 +95,21 @@ class Chromium:
         assert "exceptionDetails" not in result, f"{expression}: {result['result'].get('description')}"
         return result["result"].get("value")
 
-    def wait(self, expression: str) -> Any:
-        """Waits until an expression is true, and returns its value."""
+    def wait(self, expression: str, shown: str = "document.body.innerText") -> Any:
+        """Waits until an expression is true, and returns its value. A failure prints the value of `shown`."""
         deadline = time.monotonic() + PATIENCE
         while not (value := self.value(expression)):
             if time.monotonic() > deadline:
-                raise AssertionError(f"never true: {expression}\n{self.problems}\n{self.value('document.body.innerText')[:4000]}")
+                raise AssertionError(f"never true: {expression}\n{self.problems}\n{self.value(shown)[:4000]}")
             time.sleep(0.05)
         return value
 
     def read(self, selector: str, pattern: str = ".") -> str:
         """Waits for a visible element whose text matches, and returns the text."""
-        return str(self.wait(
-            f"$$({json.dumps(selector)}).filter((e) => e.closest('svg') || e.getClientRects().length)"
-            f".map((e) => e.textContent).find((text) => new RegExp({json.dumps(pattern)}).test(text))"))
+        texts = (f"$$({json.dumps(selector)}).filter((e) => e.closest('svg') || e.getClientRects().length)"
+                 ".map((e) => e.textContent)")
+        return str(self.wait(f"{texts}.find((text) => new RegExp({json.dumps(pattern)}).test(text))",
+                             shown=f"`The texts: ${{JSON.stringify({texts}, null, 1)}}\\n${{document.body.innerText}}`"))
 
     def click(self, selector: str) -> None:
         """Clicks an element, and again if the page moved it from under the mouse; a miss has no effect."""

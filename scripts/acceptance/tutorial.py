@@ -17,7 +17,7 @@ import sys
 import tempfile
 
 BLOCK = re.compile(r"(?:Save this as `([^`]+)`:\n\n)?^```(\w*)\n(.*?)^```", re.MULTILINE | re.DOTALL)
-TIME = r"(?:under |up to )?[\d.]+ [mµ]?s\b"
+TIME = r"(?:under |up to |over )?[\d.]+ [mµ]?s\b"
 FIGURE = re.compile(rf"\b(?:{TIME}(?: to {TIME})?|\d[\d,]*)")
 LEADER = re.compile(r"\bn\d+ leads\b")
 SECONDS_MAX = 1200

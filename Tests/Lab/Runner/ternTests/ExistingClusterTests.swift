@@ -81,7 +81,7 @@ import Testing
             #expect(
                 result.output.contains(
                     try Regex(
-                        #"\#(leader.name) +(up to |[\d.]+ m?s to )?[\d.]+ m?s \(m\d, term \d+\)"#
+                        #"\#(leader.name) +(under |up to |[\d.]+ m?s to )?[\d.]+ m?s \(m\d, term \d+\)"#
                     )
                 ),
                 "\(result.output)"
@@ -90,7 +90,7 @@ import Testing
             let page = self.latest("report.html", shell)
             #expect(page.contains(">Elections</h2>") && page.contains("unreachable for "))
             // The timeline ends the leadership at the kill, and not when the followers notice it.
-            #expect(page.contains(/no leader for (\d{3}\sms|[\d.]+\ss)/))
+            #expect(page.contains(/no leader for (under\s)?(\d{3}\sms|[\d.]+\ss)/))
             let checked = try await shell.tern("check", ".tern/runs/latest/history.jsonl")
             #expect(
                 checked.status == result.status

@@ -119,8 +119,10 @@ import Testing
         text.replacing(/\s+/, with: " ").replacing(
             /(still )?leads in term \d+( after [\d.]+ \w+)?/,
             with: "leads"
-        ).replacing(/(under |up to )?\d+([.,]\d+)*( ?(ms|µs|s)\b)?/, with: "#")
+        ).replacing(/(under |up to |over )?\d+([.,]\d+)*( ?(ms|µs|s)\b)?/, with: "#")
             .replacing("# to #", with: "#").replacing("# (same)", with: "#")
+            // Wide figures push a fault's member to the next line, and an overlap marks it.
+            .replacing(/→ n#\*?/, with: "→")
             .trimmingCharacters(in: [" ", "…"])
     }
 }
