@@ -27,6 +27,8 @@ from chromium import PATIENCE, Chromium
 
 # A time whose end was seen: "1.4 s", "0.8 s to 2.8 s", "up to 2.1 s" or "under 0.1 s".
 TIME = r"(under\s|up\sto\s|[\d.]+\sm?s\sto\s)?[\d.]+\sm?s"
+# On a busy machine, a fault leaves so many outcomes unknown that the brief search of the board may give up.
+NO_VIOLATION = r"No violation so far[\d,]+ operations|Inconclusive so far"
 
 
 def possible_verbs(board: Board) -> set[str]:
@@ -98,7 +100,7 @@ def tell_story(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
     page.read(f"{link} title", "open; .*open$")
     page.read("#quorum", "3 of 3")
     assert lab.status()["activeFaults"] == []
-    page.read("#verdict", r"No violation so far[\d,]+ operations")
+    page.read("#verdict", NO_VIOLATION)
 
     use("#save")
     file = page.read("#result.holds pre", "^tern run ").split()[2]
@@ -128,6 +130,7 @@ def check_story(lab: Lab) -> None:
     page = lab.browser(board)
     page.read("#verdict", "Nothing checked")
     page.click("#workload")
+    page.read("#verdict", r"No violation so far[\d,]+ operations")
     file = tell_story(lab, page, page.click)
     tell_story(lab, page, page.activate)
 
@@ -140,8 +143,7 @@ def check_story(lab: Lab) -> None:
     lab.tern("down")
     page.read("#banner", "Cluster three is down")
     assert "cluster three is down" in board.expect_exit(0)
-    # On a busy machine, the brief search of the board may give up.
-    page.read("#verdict", "(No violation|Inconclusive) so far")
+    page.read("#verdict", NO_VIOLATION)
     expect_clean(page, board)
     page.open("about:blank")
     expect_story_repeated(lab, file)
