@@ -1,17 +1,31 @@
 import ArgumentParser
+import Clusters
+import YAMLFiles
 
 struct InitCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
         abstract: "Print an experiment file, or the cluster file of a system, to start from.",
-        example: "tern init > mine.yaml"
+        example: "tern init app-failover > mine.yaml"
     )
+
+    @Argument(
+        help: "Shipped experiment to print; tern experiments lists them. By default, a small one."
+    )
+    var experiment: String?
 
     @Flag(help: "Print a cluster file with a small system and its client.")
     var system = false
 
-    func run() {
+    func validate() throws {
+        if self.system, self.experiment != nil {
+            throw ValidationError("give either an experiment or --system, not both")
+        }
+    }
+
+    func run() throws {
         guard !self.system else { return print(Self.systemFile) }
+        if let name = self.experiment { return print(try Self.copy(of: name), terminator: "") }
         print(
             """
             # Check this file with tern run FILE --dry-run.
@@ -21,7 +35,7 @@ struct InitCommand: ParsableCommand {
             cluster: three  # a shipped cluster, or a path such as ./prod.yaml
             workload: {kind: register}  # or kubernetes, watch, lease, lock
             duration: 15s
-            schedule:  # tern --help lists the faults
+            schedule:  # tern help faults lists them
               - {at: 2s, fault: "kill @leader", for: 3s}
               - {at: 8s, fault: "isolate @leader", for: 4s}
             # Linearizability and lost writes are always checked.
@@ -33,6 +47,13 @@ struct InitCommand: ParsableCommand {
 }
 
 extension InitCommand {
+    /// A shipped experiment without the comments that fit only its own place and name.
+    private static func copy(of name: String) throws -> String {
+        try StrictYAML.text(ofFile: ExperimentCatalog.path(of: name))
+            .replacing(/^# yaml-language-server:.*\n(#\n)?/, with: "")
+            .replacing("#     tern run \(name)", with: "#     tern run FILE")
+    }
+
     private static let systemFile = """
         # Run it with: tern run quick --cluster FILE
         # Then replace the server with your system, and adapt the client.
