@@ -343,7 +343,7 @@ let package = Package(
             [
                 "Assessments", "Basics", "Checkers", "ClusterModel", "Documents", "Faults",
                 "Histories", "LabEvents", "LogFiles", "Results", "ResultText", "TerminalText",
-                "Timelines", "Verdicts",
+                "Timelines", "Verdicts", "YAMLFiles",
             ]
         ),
         edge(

@@ -254,16 +254,6 @@ package struct ServerFlag: Codable, Hashable, Sendable {
     }
 }
 
-package struct EnvironmentVariable: Codable, Hashable, Sendable {
-    package var name: String
-    package var value: String
-
-    package init(_ name: String, _ value: String) {
-        self.name = name
-        self.value = value
-    }
-}
-
 /// The one value of `tls` and `users`: the lab makes what is needed.
 package enum Automatic: String, Codable, Sendable, CaseIterable {
     case auto

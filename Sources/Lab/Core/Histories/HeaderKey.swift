@@ -12,7 +12,7 @@ package enum HeaderKey: String {
     case release, flagNames, servesKubernetes, differsIn, assessCommand, advisedCommand
     case indirectFlags, doubtfulProbes, bootstrap
     case endpointCheck, endpointTiming, endpointCloses, topology
-    case anonymousAuth, kubernetesCompacts
+    case anonymousAuth, kubernetesCompacts, substituteStore
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

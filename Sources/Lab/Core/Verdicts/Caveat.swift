@@ -20,6 +20,7 @@ package struct Caveat: Sendable, Hashable, Codable {
         package static let partialJump = Self(rawValue: "partialJump")
         package static let partialDiskFault = Self(rawValue: "partialDiskFault")
         package static let suspectChecker = Self(rawValue: "suspectChecker")
+        package static let substituteStore = Self(rawValue: "substituteStore")
 
         package let rawValue: String
 
@@ -34,6 +35,11 @@ package struct Caveat: Sendable, Hashable, Codable {
         kind: .uncheckedFailover,
         sentence:
             "failoverTime only set the length of the faults, and was not checked."
+    )
+    package static let substituteStore = Self(
+        kind: .substituteStore,
+        sentence:
+            "No etcd was found, so ternd runs in its place, with other timing and other bugs; choose one with --store."
     )
 
     package let kind: Kind
@@ -63,6 +69,7 @@ extension Judgement {
             self.partialDiskFault,
             self.suspectChecker,
             lacksTransactions ? .uncheckedIsolation : nil,
+            history[.substituteStore] == nil ? nil : .substituteStore,
         ].compactMap(\.self)
     }
 

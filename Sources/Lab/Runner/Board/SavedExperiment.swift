@@ -14,10 +14,8 @@ enum SavedExperiment {
         experiment.file = "Saved from the board of a run of \(experiment.name)"
         let name = "\(try Self.freeName()).yaml"
         let steps = FaultSchedule(schedule.steps.filter { $0.at < experiment.duration })
-        try Files.writeAtomically(
-            Array(experiment.resolvedText(schedule: steps, seed: plan.seed).utf8),
-            to: name
-        )
+        let text = experiment.resolvedText(schedule: steps, seed: plan.seed)
+        try Files.writeAtomically(Array(SharedYAML.text(of: text).utf8), to: name)
         return name
     }
 
@@ -39,10 +37,11 @@ enum SavedExperiment {
             seed: .random(in: 0..<10_000),
             clusterPath: "./\(name).cluster.yaml"
         )
-        try Files.writeAtomically(
-            Array(Self.document(like: cluster, named: name).yaml.utf8),
-            to: "\(name).cluster.yaml"
+        let clusterText = SharedYAML.text(
+            of: Self.document(like: cluster, named: name).yaml,
+            keeping: [EnvironmentVariable.nameSetByUpgrades]
         )
+        try Files.writeAtomically(Array(clusterText.utf8), to: "\(name).cluster.yaml")
         try Files.writeAtomically(Array(text.utf8), to: "\(name).yaml")
         return "\(name).yaml"
     }

@@ -83,6 +83,12 @@ package struct ClusterUp: Sendable {
             try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
         }
         if directory.isSupervised || directory.isInstalled && !self.request.installs {
+            guard self.request.owner == nil else {
+                throw ControlError(
+                    "cluster \(directory.name) is already up, and cannot get an owner; stop it first with tern down \(directory.name), or choose another --name",
+                    exitCode: 64
+                )
+            }
             if self.request.allowsDiskFaults == true,
                 try directory.cluster()?.diskInterception != .writes
             {
@@ -320,6 +326,11 @@ package struct ClusterUp: Sendable {
         for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
+        if self.request.substitutesStore {
+            self.progress(
+                "note: no etcd was found, so ternd runs in its place; choose one with --store"
+            )
+        }
         for difference in cluster.differences { self.progress("note: \(difference.sentence)") }
         try self.catalog.register(cluster.name, at: directory)
         let previous = try directory.cluster()
@@ -360,6 +371,7 @@ package struct ClusterUp: Sendable {
         let supervisor = try await SupervisorProcess.start(
             in: directory,
             ownership: .detached,
+            owner: self.request.owner,
             reservation: reservation,
             executable: self.request.executable
         )

@@ -24,6 +24,10 @@ package struct UpRequest: Sendable {
     package var installation = InstallationOptions()
     /// Whether all disk faults are possible, or none; nil for those that need only syncs.
     package var allowsDiskFaults: Bool?
+    /// The process with which the cluster ends; nil if it lives until `tern down`.
+    private(set) var owner: ProcessIdentity?
+    /// Whether ternd runs because this machine has no etcd.
+    private(set) var substitutesStore = false
 
     var hasFile: Bool { if case .spec = self.definition { true } else { false } }
 
@@ -52,7 +56,9 @@ package struct UpRequest: Sendable {
             guard case .spec(let spec) = self.definition else { return }
             // A record that cannot be read is told of when the cluster is started.
             let previous = try? self.directory(in: catalog).cluster()
-            self.definition = .spec(spec.onStoreAtHand(ResolutionOptions(previous: previous)))
+            let options = ResolutionOptions(previous: previous)
+            self.definition = .spec(spec.onStoreAtHand(options))
+            self.substitutesStore = spec.substitutesStore(options)
             return
         }
         guard case .spec(let spec) = self.definition else {
@@ -234,6 +240,26 @@ package struct UpRequest: Sendable {
         self.definition = .spec(spec.launched(by: chosen))
         // The proxies end with the supervisor, and installed members must work without it.
         if self.installs || hasInstalledData { self.links = .direct }
+    }
+
+    /// Lets the cluster end with a process; call it after the launcher is chosen.
+    package mutating func tie(to pid: Int32, in catalog: ClusterCatalog) throws {
+        let owner = ProcessIdentity(pid: pid)
+        guard owner.isAlive else {
+            throw ControlError("--owner: there is no process \(pid)", exitCode: 64)
+        }
+        let usesSystemd =
+            switch self.definition {
+            case .spec(let spec): spec.usesSystemd()
+            case .known: try self.directory(in: catalog).cluster()?.usesSystemd == true
+            }
+        guard !usesSystemd else {
+            throw ControlError(
+                "--owner needs the launcher process, because members under systemd outlive the lab",
+                exitCode: 64
+            )
+        }
+        self.owner = owner
     }
 
     /// Brings the cache of the installed cluster that a file or a name means up to date, if there is one.

@@ -3,6 +3,10 @@ package import Results
 import TerminalText
 
 /// Test cases as JUnit XML.
+///
+/// A CI system follows a case by its name, so no name may depend on what happened in a run.
+/// Jenkins adds up the times of the suites, and GitLab those of the cases, so only one of each has a time.
+/// GitLab shows only the body of `failure`, `error` and `skipped`, so the caveats are a skipped case.
 package struct JUnitDocument {
     package enum Result {
         case passed
@@ -13,43 +17,62 @@ package struct JUnitDocument {
         case skipped(String)
     }
 
-    package var experiment: String
+    package typealias TestCase = (String, Result)
+
+    private let experiment: String
+    private let overall: [TestCase]
     /// In nanoseconds.
-    package var duration: Int64
-    package var suites: [(String, [(String, Result)])]
+    package var duration: Int64 = 0
+    /// The name of the store that ran; empty if it is unknown.
+    package var store = ""
+    /// The further suites by name; an empty one is left out.
+    package var suites: [(String, [TestCase])] = []
     /// The output of the first suite.
     package var remarks: [String] = []
 
-    package init(
-        experiment: String,
-        duration: Int64,
-        suites: [(String, [(String, Result)])],
-        remarks: [String] = []
-    ) {
+    /// The cases of `overall` and the caveats form the first suite, `run`.
+    package init(experiment: String, overall: [TestCase], caveats: [String]) {
         self.experiment = experiment
-        self.duration = duration
-        self.suites = suites
-        self.remarks = remarks
+        let text = caveats.joined(separator: "\n")
+        self.overall = overall + [("caveats", caveats.isEmpty ? .passed : .skipped(text))]
     }
 
     package var text: String {
         let name = Self.escape("tern \(self.experiment)")
         let seconds = Figures.fixed(Double(self.duration) / 1e9, 3)
+        let output = (self.store.isEmpty ? [] : ["Store: \(self.store)"]) + self.remarks
+        let suites =
+            [self.suite("run", self.overall, seconds: seconds, output: output)]
+            + self.suites.filter { !$1.isEmpty }.map { self.suite($0, $1) }
+        let tally = Self.tally(self.overall + self.suites.flatMap(\.1))
         return """
             <?xml version="1.0" encoding="UTF-8"?>
-            <testsuites name="\(name)" \(Self.tally(self.suites.flatMap(\.1))) time="\(seconds)">
-            \(self.suites.map { self.suite($0, $1, seconds) }.joined(separator: "\n"))
+            <testsuites name="\(name)" \(tally) time="\(seconds)">
+            \(suites.joined(separator: "\n"))
             </testsuites>
 
             """
     }
 
-    private func suite(_ name: String, _ cases: [(String, Result)], _ seconds: String) -> String {
+    private func suite(
+        _ name: String,
+        _ cases: [TestCase],
+        seconds: String = "0",
+        output: [String] = []
+    ) -> String {
         let className = Self.escape("tern.\(self.experiment).\(name)")
-        let bodies = cases.map { title, result in
+        var lines = [
+            "  <testsuite name=\"\(Self.escape(name))\" \(Self.tally(cases)) skipped=\"\(Self.skipped(cases))\" time=\"\(seconds)\">"
+        ]
+        if !self.store.isEmpty {
+            lines.append(
+                "    <properties><property name=\"store\" value=\"\(Self.escape(self.store))\"/></properties>"
+            )
+        }
+        lines += cases.enumerated().map { position, test in
             let head =
-                "    <testcase classname=\"\(className)\" name=\"\(Self.escape(title))\" time=\"0\""
-            switch result {
+                "    <testcase classname=\"\(className)\" name=\"\(Self.escape(test.0))\" time=\"\(position == 0 ? seconds : "0")\""
+            switch test.1 {
             case .passed: return "\(head)/>"
             case .met(let text): return "\(head)>\n      \(self.output(text))\n    </testcase>"
             case .failure(let text): return self.element(head, "failure", text)
@@ -57,14 +80,8 @@ package struct JUnitDocument {
             case .skipped(let text): return self.element(head, "skipped", text)
             }
         }
-        let hasRemarks = !self.remarks.isEmpty && name == self.suites.first?.0
-        let remarks = hasRemarks ? ["    " + self.output(self.remarks.joined(separator: "\n"))] : []
-        let lines =
-            [
-                "  <testsuite name=\"\(Self.escape(name))\" \(Self.tally(cases)) skipped=\"\(Self.skipped(cases))\" time=\"\(seconds)\">"
-            ]
-            + bodies + remarks + ["  </testsuite>"]
-        return lines.joined(separator: "\n")
+        if !output.isEmpty { lines.append("    " + self.output(output.joined(separator: "\n"))) }
+        return (lines + ["  </testsuite>"]).joined(separator: "\n")
     }
 
     private func output(_ text: String) -> String {

@@ -26,8 +26,12 @@ package struct TerminalReport {
     private let answers: [String]
     /// The facts of the cluster and the next commands, which precede the verdict.
     private let closing: [String]
+    /// The last line.
+    private let verdict: String
 
-    package init(_ result: RunResult, answers: [String], closing: [String]) {
+    /// `store` is the sentence that names the store, which ends the verdict.
+    package init(_ result: RunResult, answers: [String], closing: [String], store: String?) {
+        self.verdict = [result.sentence, store].compactMap(\.self).joined(separator: " ")
         self.result = result
         self.answers = answers
         self.closing = closing
@@ -41,7 +45,7 @@ package struct TerminalReport {
         let blocks = [
             self.answers,
             self.result.shortCheckLines + observations.map { "  \($0)" } + self.result.shortRemarks,
-            self.closing + [self.result.sentence],
+            self.closing + [self.verdict],
         ]
         let whole = Self.joined([tables.lines + tables.notes.map { "  \($0)" }] + blocks)
         let height = TextWrap.wrapped(whole).count { $0 == "\n" } + 1
@@ -51,7 +55,8 @@ package struct TerminalReport {
 
     /// The same with all evidence of a violation.
     package func detailed(_ tables: Tables) -> String {
-        Self.joined([tables.lines, self.answers, tables.notes + self.closing, self.result.lines])
+        let checks = self.result.lines.dropLast() + [self.verdict]
+        return Self.joined([tables.lines, self.answers, tables.notes + self.closing, Array(checks)])
     }
 
     private static func joined(_ blocks: [[String]]) -> String {

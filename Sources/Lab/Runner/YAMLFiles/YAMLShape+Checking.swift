@@ -39,6 +39,7 @@ extension YAMLShape {
         case .duration: value.duration != nil
         case .bytes: value.bytes != nil
         case .scalar: value.scalarText != nil
+        case .null: value.content == .null
         case .anything: true
         case .text, .list, .table, .object, .either: false
         }
@@ -57,6 +58,7 @@ extension YAMLShape {
         case .text, .duration: value.string != nil
         case .bytes: value.string != nil || value.integer != nil
         case .scalar: value.scalarText != nil
+        case .null: value.content == .null
         case .anything: true
         case .either(let shapes): shapes.contains { $0.admitsKind(of: value) }
         }

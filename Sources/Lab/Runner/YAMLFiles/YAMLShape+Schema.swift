@@ -34,6 +34,7 @@ extension YAMLShape {
             ]
         case .scalar:
             [("type", .array(["string", "number", "boolean"].map(JSONText.string)))]
+        case .null: [("type", .string("null"))]
         case .anything: []
         case .list(let shape, let count):
             [

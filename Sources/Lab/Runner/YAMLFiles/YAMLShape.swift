@@ -15,6 +15,8 @@ package indirect enum YAMLShape: Sendable {
     case bytes
     /// Any scalar, kept as it was written: what is passed on to another program.
     case scalar
+    /// No value: `null`, or nothing at all.
+    case null
     /// Any value that JSON can express.
     case anything
     case list(YAMLShape, count: ClosedRange<Int>)
@@ -92,6 +94,7 @@ extension YAMLShape {
         case .duration: "a duration such as 500ms, 1m30s or 24h"
         case .bytes: "a size such as 64MiB or 10kB, or a number of bytes"
         case .scalar: "a single value"
+        case .null: "nothing"
         case .anything: "any value"
         case .list: "a list"
         case .table: "a mapping"

@@ -19,6 +19,15 @@ import Testing
         #expect(spec.store.environment.map(\.value) == ["1.10", "007"])
     }
 
+    @Test func `a variable of the caller stays without a value`() throws {
+        let spec = try self.edited(
+            "members: 1\nstore: {environment: {HOME: null, ETCD_SNAPSHOT_COUNT: null}}",
+            .removeFlag("snapshot-count")
+        )
+        #expect(spec.store.environment.map(\.name) == ["HOME"])
+        #expect(spec.store.environment.map(\.isInherited) == [true])
+    }
+
     @Test func `a flag is changed in all its forms and on all members`() throws {
         let spec = try self.edited(
             """

@@ -46,7 +46,7 @@ import Verdicts
 
     /// The terminal's two forms, and all files.
     private func texts(of report: RunReport) -> [String] {
-        let terminal = TerminalReport(report.result, answers: [], closing: [])
+        let terminal = TerminalReport(report.result, answers: [], closing: [], store: nil)
         return [terminal.short(.init(), areOptional: false, observations: [])]
             + [terminal.detailed(.init())] + ReportForm.allCases.map(report.text)
     }

@@ -109,6 +109,20 @@ import Verdicts
         #expect(try RunFiles(path: self.directory.path).report().status == .violated)
     }
 
+    @Test(arguments: [
+        "program: {environment: {PIN: s3cret}}",
+        "programs:\n- environment:\n    PIN: |\n      s3cret",
+        "program: {environment: {PIN: s3cret",
+    ])
+    func `no form of a report has the value of a program's variable`(experiment: String) throws {
+        try self.lay(out: SmallRun.report())
+        try self.write(RunFiles.experiment, experiment)
+        let report = try RunFiles(path: self.directory.path).report()
+        for form in ReportForm.allCases { #expect(!report.text(as: form).contains("s3cret")) }
+        let text = report.details.experimentText
+        #expect(experiment.hasSuffix("PIN: s3cret") ? text.isEmpty : text.contains("PIN: null"))
+    }
+
     @Test func `members are shown with their unit, their words and the end of their log`() throws {
         try self.lay(out: SmallRun.report())
         try self.write(
@@ -123,7 +137,7 @@ import Verdicts
         #expect(page.arguments == ["/usr/bin/etcd", "--name", "n1", "--data-dir", "/tmp/n1"])
         #expect(
             page.unit.hasSuffix(
-                "GOGC=50\nEnvironment=URL=(hidden)\nEnvironment=ETCD_PASSWORD=(hidden)\n"
+                "GOGC=(hidden)\nEnvironment=URL=(hidden)\nEnvironment=ETCD_PASSWORD=(hidden)\n"
             )
         )
         #expect(page.logTail.last == "line 100")

@@ -108,7 +108,7 @@ import Verdicts
         #expect(report.table.allSatisfy { $0.count <= 80 })
         #expect(report.variants.flatMap(\.expectations).map(\.status) == [.holds, .violated])
         #expect(report.status == .violated)
-        #expect(try report.text(as: .junit).contains("tests=\"15\" failures=\"1\" errors=\"1\""))
+        #expect(try report.text(as: .junit).contains("tests=\"6\" failures=\"1\" errors=\"1\""))
         func result(_ waits: TimeSample...) -> ExpectationResult {
             limit.result(of: TimeSamples(elections: waits))
         }

@@ -90,14 +90,17 @@ import Verdicts
         expectations.newLeaderWithin = 5_000_000_000
         var details = RunDetails()
         details.rerunCommand = "tern run quick --seed 7"
+        details.store = "etcd 3.5.16"
         let report = RunReport(Judgement(of: self.history, held: expectations), details: details)
         let text = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).short
         let lines = text.split(separator: "\n").map(String.init)
         #expect(lines.last?.hasPrefix("Holds: ") == true)
+        #expect(text.hasSuffix(" The store was etcd 3.5.16."))
         #expect(text.contains("The longest time without a leader was 2.0 s, within 5s"))
         #expect(text.contains("NEW LEADER  WRITE OUTAGE  READ OUTAGE  RECOVERY\n"))
         #expect(text.contains("kill @leader → n1  2.0 s  "))
         let detailed = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).detailed
+        #expect(detailed.hasSuffix(" The store was etcd 3.5.16."))
         #expect(detailed.contains("kill @leader → n1  2.0 s (n2, term 3)"))
         #expect(
             text.contains("\nreport  /runs/x/report.html\nrerun   tern run quick --seed 7\n")

@@ -58,6 +58,23 @@ import Testing
         }
     }
 
+    @Test func `says that ternd stands in for etcd, unless it was chosen`() async throws {
+        try await Shell.use { shell in
+            let installed = try Installation(in: shell)
+            let head = "apiVersion: tern/v1\nkind: Experiment\n"
+            try shell.write(head + "cluster: one\nduration: 1s\nrate: 20", to: "empty/e.yaml")
+            for rounds in ["--keep", "--repeat=1"] {
+                let run = try await installed.tern("run", "e.yaml", rounds)
+                #expect(run.errors.contains("note: No etcd was found"), "\(run.errors)")
+                #expect(run.output.contains("No etcd was found"), "\(run.output)")
+                #expect(run.output.contains("The store was ternd"), "\(run.output)")
+            }
+            let chosen = try await installed.tern("run", "e.yaml", "--store", "tern", "--dry-run")
+            #expect(chosen.status == 0 && !chosen.output.contains("No etcd"))
+            #expect(try await installed.tern("up", "one").errors.contains("no etcd was found"))
+        }
+    }
+
     @Test func `takes ternd for no etcd that is there or asked for`() async throws {
         try await Shell.use { shell in
             let installed = try Installation(in: shell)

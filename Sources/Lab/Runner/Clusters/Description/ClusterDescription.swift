@@ -55,7 +55,6 @@ package enum ClusterDescription {
     static let unitForm = YAMLText("the name of a service", pattern: "[A-Za-z0-9][A-Za-z0-9:_.@-]*")
 
     static let port = YAMLShape.integer(1...65_535)
-    package static let environment = YAMLShape.table(keys: Self.variableNameForm, .scalar)
     static let flags = YAMLShape.table(keys: Self.flagNameForm, .scalar)
 
     package static let cluster = FileKeys<ClusterSpec, ResolvedCluster>(
@@ -349,9 +348,9 @@ package enum ClusterDescription {
         )
         keys.add(
             "environment",
-            Self.environment,
-            "Environment variables for every member.",
-            read: { $0.environment = $1.settings(EnvironmentVariable.init) }
+            EnvironmentDescription.shape,
+            EnvironmentDescription.summary("Environment variables for every member."),
+            read: { $0.environment = EnvironmentDescription.read($1) }
         )
     }
 
@@ -500,10 +499,12 @@ package enum ClusterDescription {
         )
         keys.add(
             "environment",
-            Self.environment,
-            "Environment variables, which override those of the store.",
-            read: { $0.environment += $1.settings(EnvironmentVariable.init) },
-            write: { JSONText.settings($0.environment.map { ($0.name, $0.value) }) }
+            EnvironmentDescription.shape,
+            EnvironmentDescription.summary(
+                "Environment variables, which override those of the store."
+            ),
+            read: { $0.environment += EnvironmentDescription.read($1) },
+            write: { EnvironmentDescription.document($0.environment) }
         )
         keys.add(
             "client",

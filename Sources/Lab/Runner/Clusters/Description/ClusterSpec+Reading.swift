@@ -3,7 +3,7 @@ import Basics
 import ClusterModel
 
 extension ClusterSpec {
-    /// Reads a cluster file; throws everything that is wrong in it, with its places.
+    /// Reads a cluster file; throws everything that is wrong in it, with its places, or its unset variables.
     package static func load(_ path: String) throws(YAMLError) -> ClusterSpec {
         let draft = try StrictYAML.draft(
             StrictYAML.text(ofFile: path),
@@ -12,8 +12,13 @@ extension ClusterSpec {
         )
         var problems = draft.problems
         let spec = ClusterSpec(draft.value, file: path, &problems)
-        guard !problems.isEmpty else { return spec }
-        throw YAMLError(problems + spec.laterProblems(besides: problems, misfits: draft.problems))
+        guard problems.isEmpty else {
+            throw YAMLError(
+                problems + spec.laterProblems(besides: problems, misfits: draft.problems)
+            )
+        }
+        try EnvironmentDescription.require(draft.value.inheritedVariables)
+        return spec
     }
 
     /// Reads a cluster file's text; `file` is the name that problems carry.

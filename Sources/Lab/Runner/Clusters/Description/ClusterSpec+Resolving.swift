@@ -262,6 +262,12 @@ extension ClusterSpec {
         return self.running(.tern)
     }
 
+    /// Whether `onStoreAtHand` puts ternd in the place of etcd for some member.
+    package func substitutesStore(_ options: ResolutionOptions = ResolutionOptions()) -> Bool {
+        self.members.contains { $0.store == nil && $0.service == nil }
+            && self.onStoreAtHand(options).store.kind != self.store.kind
+    }
+
     /// The same cluster on another store, whose binary and version the file cannot know.
     package func running(_ choice: StoreChoice) -> ClusterSpec {
         guard choice.kind != self.store.kind || choice.version != nil, choice.kind != .custom else {

@@ -37,10 +37,10 @@ package enum ServiceDescription {
             )
             keys.add(
                 "environment",
-                ClusterDescription.environment,
-                "Additional environment variables.",
-                read: { $0.environment = $1.settings(EnvironmentVariable.init) },
-                write: { JSONText.settings($0.environment.map { ($0.name, $0.value) }) }
+                EnvironmentDescription.shape,
+                EnvironmentDescription.summary("Additional environment variables."),
+                read: { $0.environment = EnvironmentDescription.read($1) },
+                write: { EnvironmentDescription.document($0.environment) }
             )
             keys.add(
                 "ready",

@@ -42,10 +42,10 @@ package enum SystemDescription {
         )
         keys.add(
             "environment",
-            ClusterDescription.environment,
-            "Additional environment variables of the client.",
-            read: { $0.client.environment = $1.settings(EnvironmentVariable.init) },
-            write: { JSONText.settings($0.client.environment.map { ($0.name, $0.value) }) }
+            EnvironmentDescription.shape,
+            EnvironmentDescription.summary("Additional environment variables of the client."),
+            read: { $0.client.environment = EnvironmentDescription.read($1) },
+            write: { EnvironmentDescription.document($0.client.environment) }
         )
         keys.add(
             "settings",

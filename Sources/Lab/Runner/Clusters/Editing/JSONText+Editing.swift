@@ -16,7 +16,7 @@ extension JSONText {
         } else if value.isList {
             self = .array(value.items.map { JSONText(keepingSpellingOf: $0, isSetting: isSetting) })
         } else {
-            self = isSetting ? .string(value.text) : value.json
+            self = isSetting && value.content != .null ? .string(value.text) : value.json
         }
     }
 
@@ -24,14 +24,13 @@ extension JSONText {
     subscript(key: String) -> JSONText {
         get { self.pairs.first { $0.0 == key }?.1 ?? .null }
         set {
-            guard newValue != self[key] else { return }
             var pairs = self.pairs
-            if let index = pairs.firstIndex(where: { $0.0 == key }) {
-                pairs[index].1 = newValue
-            } else {
-                pairs.append((key, newValue))
+            switch (pairs.firstIndex { $0.0 == key }, newValue) {
+            case (nil, .null): return
+            case (nil, _): pairs.append((key, newValue))
+            case (let index?, .null): pairs.remove(at: index)
+            case (let index?, _): pairs[index].1 = newValue
             }
-            pairs.removeAll { $0.1 == .null }
             self = pairs.isEmpty ? .null : .object(pairs)
         }
     }

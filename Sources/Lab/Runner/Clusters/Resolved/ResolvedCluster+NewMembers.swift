@@ -93,7 +93,9 @@ extension ResolvedMember {
 }
 
 extension EnvironmentVariable {
-    var isSetByUpgrades: Bool {
-        self.name == ResolvedMember.variable(for: ResolvedMember.compatibilitySetting)
-    }
+    package static let nameSetByUpgrades = ResolvedMember.variable(
+        for: ResolvedMember.compatibilitySetting
+    )
+
+    var isSetByUpgrades: Bool { self.name == Self.nameSetByUpgrades }
 }

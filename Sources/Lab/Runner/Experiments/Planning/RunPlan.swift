@@ -27,6 +27,8 @@ package final class RunPlan: Sendable {
         package var cluster: String?
         /// The kind of store that wins over the cluster file's.
         package var store: StoreChoice?
+        /// Whether `store` is ternd only because this machine has no etcd; `experimentAndCluster` sets both.
+        package fileprivate(set) var substitutesStore = false
         /// The `tern` that supervises; this process's own file when nil.
         package var executable: String?
         /// Whether the experiment's schedule or nemesis is ignored.
@@ -104,7 +106,9 @@ package final class RunPlan: Sendable {
         // A run needs an empty store, and the cluster file's directories may hold a user's data.
         let spec = try experiment.applyingFlags(to: written, seed: seed).withoutData()
         self.options = options
-        self.settings = spec.headerFields
+        self.settings =
+            spec.headerFields
+            + HeaderKey.fields([.substituteStore: options.substitutesStore ? "yes" : nil])
         self.seed = seed
         var resolution = ResolutionOptions()
         resolution.runID = String(UInt32.random(in: 0x10_0000...0xFF_FFFF), radix: 16)
@@ -189,7 +193,8 @@ package final class RunPlan: Sendable {
 
     /// What can be told of the schedule before it begins.
     package var warnings: [String] {
-        self.experiment.warnings(about: self.schedule, on: self.cluster)
+        self.options.storeWarnings
+            + self.experiment.warnings(about: self.schedule, on: self.cluster)
     }
 
     /// The command that repeats this run.
@@ -205,6 +210,7 @@ extension RunPlan.Options {
             duration: self.duration,
             dropsFaults: self.dropsFaults
         )
+        try experiment.checkVariables()
         experiment.override(flags: self.flags, settings: self.settings)
         if self.dropsPercentiles || self.dropsFaults { experiment.expectations.percentiles = [] }
         experiment.endpointCheck = self.endpointCheck ?? experiment.endpointCheck
@@ -242,7 +248,11 @@ extension RunPlan.Options {
         try RunPlan.checkRestores(in: script.schedule, on: cluster)
         try RunPlan.checkTargets(in: script, on: cluster)
         try cluster.checkIsLaunchable()
-        return experiment.warnings(about: script.schedule, on: cluster)
+        return options.storeWarnings + experiment.warnings(about: script.schedule, on: cluster)
+    }
+
+    fileprivate var storeWarnings: [String] {
+        self.substitutesStore ? [Caveat.substituteStore.sentence] : []
     }
 
     /// The experiment and its cluster, with the command line applied to both.
@@ -254,6 +264,7 @@ extension RunPlan.Options {
         let atHand = written.onStoreAtHand().store.kind
         if self.store == nil, experiment.store == nil, atHand != written.store.kind {
             self.store = StoreChoice(atHand)
+            self.substitutesStore = written.substitutesStore()
         }
         // The store of an experiment must not silently replace the one that a profile is to test.
         experiment.store =

@@ -5,6 +5,7 @@ package import Histories
 import LabEvents
 import Timelines
 import Verdicts
+import YAMLFiles
 
 /// The directory of a run, read back to tell it again.
 package struct RunFiles: Sendable {
@@ -68,7 +69,7 @@ package struct RunFiles: Sendable {
         var details = record.details
         if details.id.isEmpty { details.id = self.name }
         for file in [Self.experiment, Self.drawn] where details.experimentText.isEmpty {
-            details.experimentText = self.text(file) ?? ""
+            details.experimentText = SharedYAML.text(of: self.text(file) ?? "")
             details.experimentFile = file
         }
         if !history.isOfExistingCluster { details.members = self.members(of: history) }
@@ -160,12 +161,8 @@ package struct RunFiles: Sendable {
         }
         // Reports are shared, and any text in a variable may be a secret.
         return (file.flatMap { self.text("units/\($0)") } ?? "").replacing(
-            /(?m)^Environment="?([^=\n]+)=(.*)$/
-        ) {
-            $0.2.wholeMatch(of: /[\d.]+[A-Za-z]{0,3}|true|false/) == nil
-                || $0.1.contains(/(?i)pass|secret|token/)
-                ? "Environment=\($0.1)=(hidden)" : String($0.0)
-        }
+            /(?m)^Environment="?([^=\n]+)=.*$/
+        ) { "Environment=\($0.1)=(hidden)" }
     }
 
     /// The words of a unit's `ExecStart`, whose lines may be continued with a backslash.

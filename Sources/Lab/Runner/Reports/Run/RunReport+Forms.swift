@@ -1,6 +1,7 @@
 import Documents
 import Results
 import ResultText
+import TerminalText
 
 package enum ReportForm: String, Sendable, CaseIterable {
     /// One offline page.
@@ -34,6 +35,7 @@ extension RunReport {
         case .junit:
             return self.result.junitXML(
                 experiment: self.details.experiment,
+                store: StoreName.text(self.details.store),
                 duration: self.duration,
                 rerunCommand: self.details.rerunCommand
             )

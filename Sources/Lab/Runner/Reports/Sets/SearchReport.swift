@@ -125,13 +125,13 @@ struct SearchReport: SetResult {
         ]
     }
 
-    var testSuites: [(String, [(String, JUnitDocument.Result)])] {
-        let cases = self.findings.map {
-            (
-                $0.title,
-                JUnitDocument.Result(.violated, "\($0.sentence) \($0.counts) See \($0.directory).")
-            )
+    var overallCase: JUnitDocument.TestCase {
+        let lines = self.findings.map {
+            "\($0.title): \($0.sentence) \($0.counts) See \($0.directory)."
         }
-        return [("findings", cases.isEmpty ? [("search", .init(self.status, self.reason))] : cases)]
+        let failure = JUnitDocument.Result.failure(lines.joined(separator: "\n"))
+        return ("search", lines.isEmpty ? .init(self.status, self.reason) : failure)
     }
+
+    var testSuites: [(String, [JUnitDocument.TestCase])] { [] }
 }

@@ -2,6 +2,7 @@ package import Documents
 import Faults
 import Histories
 import Results
+import TerminalText
 import Timelines
 import Verdicts
 
@@ -123,23 +124,33 @@ extension SetReport {
         )
     }
 
-    package var testSuites: [(String, [(String, JUnitDocument.Result)])] {
-        let suites = self.variants.map { variant in
-            let runs = self.set.runs.enumerated().filter { $1.variant == variant.settings }.map {
-                (
-                    "run \($1.number ?? $0 + 1)",
-                    JUnitDocument.Result($1.verdict, "\($1.sentence)\nReproduce: \($1.reproduce)")
-                )
-            }
+    package var overallCase: JUnitDocument.TestCase {
+        let isCutShort = !self.set.isComplete && self.status != .violated
+        return ("complete", isCutShort ? .error(self.reason) : .passed)
+    }
+
+    package var testSuites: [(String, [JUnitDocument.TestCase])] {
+        self.variants.map { variant in
             let limits = variant.expectations.map {
                 (
                     "\(RunResult.Check($0).title) \($0.expected)",
                     JUnitDocument.Result(.init($0), failure: $0.statement)
                 )
             }
-            return (variant.name, runs + limits)
+            let name = variant.settings.isEmpty ? "set" : variant.settings.joined(separator: " ")
+            return (name, [("runs", self.resultOfRuns(in: variant))] + limits)
         }
-        let isCutShort = !self.set.isComplete && self.status != .violated
-        return suites + (isCutShort ? [("set", [("complete", .error(self.reason))])] : [])
+    }
+
+    /// One case for all runs, because their number can vary, and each has another seed every time.
+    private func resultOfRuns(in variant: Variant) -> JUnitDocument.Result {
+        let runs = self.set.runsByVerdict.filter { $0.run.variant == variant.settings }
+        let others = runs.filter { $0.run.verdict != .holds }
+        let tally = "\(runs.count - others.count) of \(Figures.quantity(runs.count, "run")) held."
+        guard let worst = others.first?.run.verdict else { return .met(evidence: tally) }
+        let lines = others.prefix(Self.linesMax).map {
+            "run \($0.number): \($0.run.sentence)\nReproduce: \($0.run.reproduce)"
+        }
+        return .init(worst, ([tally] + lines).joined(separator: "\n"))
     }
 }

@@ -17,13 +17,18 @@ package protocol SetResult: Sendable {
     /// The paragraphs of the page and of the summary that follow the verdict, and their sections.
     var paragraphs: [String] { get }
     var sections: [Section?] { get }
-    var testSuites: [(String, [(String, JUnitDocument.Result)])] { get }
+    /// The JUnit case for the whole, and the further suites.
+    var overallCase: JUnitDocument.TestCase { get }
+    var testSuites: [(String, [JUnitDocument.TestCase])] { get }
 }
 
 extension RunSet {
     package var report: any SetResult {
         self.findings.map { SearchReport(set: self, findings: $0) } ?? SetReport(self)
     }
+
+    /// The names of the stores that ran.
+    var stores: [String] { self.runs.map(\.storeName).filter { !$0.isEmpty }.distinct }
 
     /// The number of runs with each verdict, as a sentence.
     var tally: String {
@@ -74,17 +79,26 @@ extension SetResult {
     var reason: String { (self.reasons + self.set.caveatSentences).joined(separator: " ") }
     package var sentence: String { "\(self.status.word): \(self.reason)" }
 
+    /// The verdict for a terminal, whose tables name the stores if there are several.
+    package var sentenceWithStore: String {
+        let stores = self.set.stores
+        return stores.count == 1 ? "\(self.sentence) The store was \(stores[0])." : self.sentence
+    }
+
     package func text(as form: ReportForm) throws -> String {
         switch form {
         case .html: return HTMLPage.text(of: self.document(isPage: true))
         case .markdown: return Markdown.text(of: self.document(isPage: false))
         case .junit:
-            return JUnitDocument(
+            var document = JUnitDocument(
                 experiment: self.set.experiment,
-                duration: 0,
-                suites: self.testSuites,
-                remarks: self.set.caveatSentences
-            ).text
+                overall: [self.overallCase],
+                caveats: self.set.caveatSentences
+            )
+            (document.store, document.suites) = (
+                self.set.stores.joined(separator: "; "), self.testSuites
+            )
+            return document.text
         case .json:
             let encoder = JSONEncoder()
             encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
@@ -121,7 +135,7 @@ extension SetResult {
             headline: self.reasons[0],
             paragraphs: self.reasons.dropFirst() + (hasFindings ? [] : caveats),
             settings: [
-                Fact(name: "store", value: list(self.set.runs.map(\.storeName))),
+                Fact(name: "store", value: list(self.set.stores)),
                 Fact(name: "cluster", value: list(self.set.runs.map(\.cluster))),
             ],
             rerunCommand: self.set.reproduce,

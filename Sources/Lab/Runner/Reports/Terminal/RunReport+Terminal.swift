@@ -24,6 +24,13 @@ extension RunReport {
         return (first + [self.takeovers, failures, self.components]).compactMap(\.self)
     }
 
+    /// Nil for a system, and for a history that does not name its store.
+    package var storeSentence: String? {
+        guard self.history.hasEtcdAPI, !self.details.store.isEmpty else { return nil }
+        let hasChanged = !self.timeline.storeChanges(until: self.duration).isEmpty
+        return "The \(hasChanged ? "first " : "")store was \(StoreName.text(self.details.store))."
+    }
+
     /// The lines below the short table of faults, which explain its figures.
     package var tableNotes: [String] {
         let words = self.timeWords

@@ -100,6 +100,7 @@ package struct Explorer: Sendable {
                 let folder = FindingFolder(findings[index], in: self.directory)
                 return .success(
                     try await folder.reduce(
+                        programs: self.space.programs,
                         within: self.limits.shrinkTime,
                         replays: self.limits.replays,
                         jobs: share,
@@ -144,7 +145,7 @@ package struct Explorer: Sendable {
         }
         if self.space.cluster != nil {
             set.notes = [
-                "Findings refer to your cluster file, and contain its flags and variables; check them before you share them."
+                "Findings refer to your cluster file, and contain its flags; check them before you share them."
             ]
         }
         set.notes += self.space.notes
@@ -156,6 +157,9 @@ package struct Explorer: Sendable {
         self.printer.say(
             "search \(self.directory.id) on \(self.space.storeName): first seed \(first), \(self.jobs.count) at a time"
         )
+        if self.space.substitutesStore {
+            self.printer.say("note: \(Caveat.substituteStore.sentence)")
+        }
         if self.limits.jobs == nil, let reason = self.space.obstacleToJobs {
             self.printer.say("the runs take turns, because \(reason); --jobs overrides that")
         }

@@ -12,8 +12,9 @@ import Foundation
 import Platform
 import Reports
 import Supervision
+import YAMLFiles
 
-/// The files of a finding that a bug report needs, without data, keys or passwords.
+/// The files of a finding that a bug report needs, without data, keys, passwords or the values of variables.
 struct FindingFolder {
     /// The folder of a search that holds the runs of shrinking and replays.
     static let scratchName = "shrinking"
@@ -54,34 +55,41 @@ struct FindingFolder {
         )
         // The members may have logged keys of the user's snapshot.
         let logs = try ClusterDirectory(path: run).cluster()?.hasPrivateData == true ? [] : ["logs"]
-        for name in ["history.jsonl", "verdict.json", "report.html", RunFiles.experiment] + logs {
+        for name in ["history.jsonl", "verdict.json", "report.html"] + logs {
             try Files.remove(self.folder.file(name))
             try FileManager.default.copyItem(
                 atPath: "\(run)/\(name)",
                 toPath: self.folder.file(name)
             )
         }
-        _ = try RecordedRun(named: run).experiment.writeMovable(
+        try Files.writeAtomically(
+            SharedYAML.text(of: Files.readText("\(run)/\(RunFiles.experiment)")).utf8,
+            to: self.folder.experiment
+        )
+        _ = try RecordedRun(named: run).experiment.writeShared(
             to: self.folder.file("experiment.yaml")
         )
         try self.describe()
     }
 
     /// Shrinks its experiment, and counts the replays that have the symptom.
+    ///
+    /// `programs` are those of the search, whose variables have values.
     func reduce(
+        programs: [Program],
         within time: Int64,
         replays: Int,
         jobs: Int,
         _ printer: ProgressPrinter
     ) async throws -> SearchFinding {
         var reduced = self
-        defer { try? Files.remove(self.scratch.path) }
+        defer { try? [self.scratch.path, self.inputPath].forEach(Files.remove) }
         // A search that was killed has left its own.
         try Files.remove(self.scratch.path)
         // Each try of a hang would take minutes.
         if time > 0, !Task.isCancelled, !self.finding.isHang, self.finding.isShrunk != true {
             var shrinker = try await RunShrinker(
-                RecordedRun(named: self.folder.path),
+                RecordedRun(named: self.folder.path, findingFile: self.writeInput(with: programs)),
                 file: nil,
                 launcher: nil,
                 jobs: jobs,
@@ -97,24 +105,40 @@ struct FindingFolder {
                 if !Files.exists(original) {
                     try LocalFiles().move(self.folder.file("experiment.yaml"), to: original)
                 }
-                _ = try small.writeMovable(to: self.folder.file("experiment.yaml"))
+                _ = try small.writeShared(to: self.folder.file("experiment.yaml"))
             }
             reduced.finding.isShrunk = !Task.isCancelled
         }
         if reduced.finding.replays < replays {
-            try await reduced.replay(upTo: replays, among: Jobs(jobs), printer)
+            try await reduced.replay(
+                self.writeInput(with: programs),
+                upTo: replays,
+                among: Jobs(jobs),
+                printer
+            )
         }
         try reduced.describe()
         return reduced.finding
     }
 
+    private var inputPath: String { "\(self.scratch.path).input" }
+
+    /// Writes a copy of its experiment with the values of the variables, and returns the path.
+    private func writeInput(with programs: [Program]) throws -> String {
+        var experiment = try Experiment.load(self.folder.file("experiment.yaml"))
+        experiment.restoreVariables(from: programs)
+        try Files.makeDirectories(self.inputPath)
+        return try experiment.write(to: "\(self.inputPath)/experiment.yaml")
+    }
+
     private mutating func replay(
+        _ file: String,
         upTo count: Int,
         among jobs: Jobs,
         _ printer: ProgressPrinter
     ) async throws {
         try Files.remove(self.scratch.path)
-        let options = RunPlan.Options(argument: self.folder.file("experiment.yaml"))
+        let options = RunPlan.Options(argument: file)
         let (symptom, limit) = (self.finding.symptom, try options.hangLimit())
         var numbers = (self.finding.replays..<count).makeIterator()
         try await jobs.perform { [scratch = self.scratch] () -> ChildRun? in
@@ -174,6 +198,7 @@ struct FindingFolder {
             self.finding.issue.map {
                 "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."
             } ?? "It has no label. Tern's docs/lab/known-bugs.md also lists bugs that get none."
+        let variables = recorded.experiment.inheritedVariables.distinct
         let parts: [String?] = [
             "# \(stores.count > 1 ? stores.joined(separator: " and ") : recorded.store): \(self.finding.title)",
             block(
@@ -196,6 +221,9 @@ struct FindingFolder {
             block([
                 "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern replay . --repeat 5"
             ]),
+            variables.isEmpty
+                ? nil
+                : "First set \(variables.joined(separator: ", ")), or write their values into `experiment.yaml`.",
             experiment.contains(/(?m)^cluster: .*\//)
                 ? "The cluster file is not in this folder. Elsewhere, put the path of a copy into `experiment.yaml`."
                 : nil,

@@ -31,7 +31,11 @@ package struct SearchSpace: Sendable {
     package private(set) var shrinkTime: Int64 = 120_000_000_000
     let cluster: String?
     private(set) var storeName = ""
+    /// Whether ternd runs because this machine has no etcd.
+    private(set) var substitutesStore = false
     private(set) var promises: Promises?
+    /// Those of the user's experiment.
+    private(set) var programs: [Program] = []
     /// The assignment of the variable that selected etcd, with a space after it.
     private(set) var environment: String?
     /// The kinds of fault that its clusters support.
@@ -69,7 +73,8 @@ package struct SearchSpace: Sendable {
         self.store = store
         self.workload = workload
         self.upgradeTargets = upgradeTargets
-        let resolved = try self.resolve(cluster ?? "one").cluster
+        let (file, resolved) = try self.resolve(cluster ?? "one")
+        self.substitutesStore = try store == nil && ClusterSpec.load(file).substitutesStore()
         if let promises = resolved.promises, !resolved.usesSystemd {
             try self.prepare(for: promises, of: resolved)
         } else if resolved.hasBuiltInStore, !resolved.usesSystemd {
@@ -89,7 +94,9 @@ package struct SearchSpace: Sendable {
     /// The user's experiment with a new schedule for each seed.
     package init(schedulesOf options: RunPlan.Options) throws {
         var adapted = options
-        let (experiment, _) = try adapted.experimentAndCluster()
+        var (experiment, _) = try adapted.experimentAndCluster()
+        // Each run finds that out again, and says so.
+        if adapted.substitutesStore { experiment.store = nil }
         guard experiment.disturbance != .assessment else {
             throw UnfitExperiment(
                 description: "an assessment has its own schedule; use tern explore --cluster FILE"
@@ -104,6 +111,7 @@ package struct SearchSpace: Sendable {
         try adapted.checkFiles()
         try self.init(cluster: experiment.clusterFile, store: experiment.store)
         self.base = options
+        self.programs = experiment.programs
         if !experiment.programs.isEmpty, !experiment.toleratesCuts {
             self.notes.append(
                 "No instance was cut off from the members. To allow that, add a step such as isolate \(experiment.instances[0]) to the experiment."
@@ -118,7 +126,7 @@ package struct SearchSpace: Sendable {
         }
         // The experiment's expectations replace the promises.
         self.promises = nil
-        self.draw = { drawing, cluster, _, damagesDisks in
+        self.draw = { [experiment] drawing, cluster, _, damagesDisks in
             drawing.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
         }
     }

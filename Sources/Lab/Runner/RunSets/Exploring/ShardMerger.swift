@@ -143,7 +143,7 @@ package struct ShardMerger {
     private mutating func adjustPaths(in folder: String, copiedFrom original: String) {
         for name in ["experiment.yaml", "original.yaml"] where Files.isFile("\(original)/\(name)") {
             do {
-                _ = try Experiment.load("\(original)/\(name)").writeMovable(
+                _ = try Experiment.load("\(original)/\(name)").writeShared(
                     to: self.directory.file("\(folder)/\(name)")
                 )
             } catch {

@@ -7,6 +7,7 @@ import Histories
 import LabEvents
 import Platform
 import Reports
+import YAMLFiles
 
 /// A finished run as the input of `tern replay` and `tern shrink`.
 package final class RecordedRun: Sendable {
@@ -23,13 +24,17 @@ package final class RecordedRun: Sendable {
     private let file: String
 
     /// Reads a run; the name of a set means its first violated run.
-    package init(named name: String) throws {
+    ///
+    /// `findingFile` replaces the experiment in the folder of a finding.
+    package init(named name: String, findingFile: String? = nil) throws {
         let files = try RunFiles(named: name)
         let history = try files.record().history
         let directory = RunDirectory(existing: files.path)
         self.symptom = try FindingFolder.symptom(in: files.path)
         // The resolved file of a finding has paths of the machine that found it.
-        let file = self.symptom == nil ? directory.experiment : directory.file("experiment.yaml")
+        let file =
+            self.symptom == nil
+            ? directory.experiment : findingFile ?? directory.file("experiment.yaml")
         self.file = file
         guard Files.isFile(file), !history.isOfExistingCluster else {
             throw UnfitExperiment(
@@ -86,6 +91,17 @@ extension Experiment {
 
     /// Writes it with paths relative to the new file, and a shipped cluster by name, so that its folder can move.
     func writeMovable(to path: String) throws -> String {
+        try OutputFile.write(Array(self.movableText(at: path).utf8), to: path)
+        return path
+    }
+
+    /// The same without the values of its variables, for a file that others may get.
+    func writeShared(to path: String) throws -> String {
+        try OutputFile.write(Array(SharedYAML.text(of: self.movableText(at: path)).utf8), to: path)
+        return path
+    }
+
+    private func movableText(at path: String) throws -> String {
         let home = try Files.parent(of: Files.absolute(path)).split(separator: "/")
         func relative(_ path: String) -> String {
             let parts = path.split(separator: "/")
@@ -101,12 +117,10 @@ extension Experiment {
         }
         if let own = self.own { moved.own?.place.directory = relative(own.place.directory) }
         let cluster = try Files.absolute(self.clusterFile)
-        let text = moved.resolvedText(
+        return moved.resolvedText(
             schedule: FaultSchedule(self.steps),
             seed: self.seed ?? 0,
             clusterPath: try self.shippedClusterName() ?? relative(cluster)
         )
-        try OutputFile.write(Array(text.utf8), to: path)
-        return path
     }
 }

@@ -30,6 +30,8 @@ final class SetProgress: Sendable {
         self.printer.say("set \(id): \(runs), \(self.timeLeft)")
     }
 
+    func note(_ sentence: String) { self.printer.say("note: \(sentence)") }
+
     /// The title is nil while several runs are in progress.
     func redraw(_ title: String?) {
         let line = self.timeLeft + (title.map { " | \($0)" } ?? "")

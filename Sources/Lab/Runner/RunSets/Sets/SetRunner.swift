@@ -31,6 +31,8 @@ package struct SetRunner: Sendable {
     private let duration: Int64?
     private let jobs: Jobs
     private var isSoak = false
+    /// Whether ternd runs because this machine has no etcd.
+    private var substitutesStore = false
     /// The store of the run that is replayed.
     private var originalStore: String?
     /// The symptom of the finding that is replayed.
@@ -54,7 +56,12 @@ package struct SetRunner: Sendable {
         let rounds = rounds ?? (untilViolation ? Self.runsMax / variants.count : 1)
         try Self.check(rounds: rounds, variants: variants.count)
         for (index, variant) in variants.enumerated() {
-            guard let installed = try await variant.options.check() else { continue }
+            guard let installed = try await variant.options.check() else {
+                var options = variant.options
+                _ = try options.experimentAndCluster()
+                if options.substitutesStore { self.substitutesStore = true }
+                continue
+            }
             guard variant.options.flags.isEmpty else {
                 throw UnfitExperiment(
                     description:
@@ -180,6 +187,7 @@ package struct SetRunner: Sendable {
         )
         defer { progress.clear() }
         progress.announce(self.directory.id)
+        if self.substitutesStore { progress.note(Caveat.substituteStore.sentence) }
         if jobs > 1 {
             set.notes.append(
                 "Up to \(jobs) runs shared the machine, which lengthens their times; --jobs 1 avoids that."

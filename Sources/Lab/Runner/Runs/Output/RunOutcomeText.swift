@@ -42,7 +42,8 @@ package struct RunOutcomeText {
         TerminalReport(
             self.report.result,
             answers: self.report.reviewLines,
-            closing: self.remarks + self.commands
+            closing: self.remarks + self.commands,
+            store: self.report.storeSentence
         )
     }
 

@@ -12,6 +12,8 @@ package struct SupervisorMain: Sendable {
         package var report: Int32?
         /// What ends everything when it reaches its end of file; nil when nobody holds it.
         package var lifeline: Int32?
+        /// The process with which the cluster ends; its start time tells it from a later one with its pid.
+        package var owner: (pid: Int32, startTicks: UInt64)?
 
         package init(directory: String, report: Int32?, lifeline: Int32?) {
             self.directory = directory
@@ -49,6 +51,8 @@ package struct SupervisorMain: Sendable {
         for number in [Signals.terminate, Signals.interrupt, Signals.hangUp] {
             try Signals.handle(number) { _ in end.yield(.asked(isOrderly: true)) }
         }
+        let watcher = self.watchOwner { end.yield(.asked(isOrderly: true)) }
+        defer { watcher?.cancel() }
         self.watchLifeline { end.yield(.asked(isOrderly: false)) }
         guard let cluster = try self.directory.cluster() else {
             throw ControlError("\(self.directory.path) is not a cluster directory")
@@ -135,6 +139,17 @@ package struct SupervisorMain: Sendable {
             guard Files.isAtEnd(descriptor) else { return .again }
             ended()
             return .close
+        }
+    }
+
+    private func watchOwner(_ ended: @escaping @Sendable () -> Void) -> Task<Void, any Error>? {
+        guard let (pid, startTicks) = self.options.owner else { return nil }
+        let owner = ProcessIdentity(pid: pid)
+        return Task {
+            while owner.startTicks == startTicks, owner.isAlive {
+                try await Task.sleep(for: .milliseconds(200))
+            }
+            ended()
         }
     }
 

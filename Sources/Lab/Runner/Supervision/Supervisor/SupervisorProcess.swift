@@ -31,6 +31,7 @@ package final class SupervisorProcess: Sendable {
     /// - Parameters:
     ///   - directory: The cluster's directory, prepared.
     ///   - ownership: Whether the supervisor ends with this process.
+    ///   - owner: Another process, with which a detached supervisor ends.
     ///   - reservation: The cluster's ports, which the supervisor goes on holding.
     ///   - executable: The `tern` to run; this process's own file when nil.
     /// - Returns: The running supervisor.
@@ -38,6 +39,7 @@ package final class SupervisorProcess: Sendable {
     package static func start(
         in directory: ClusterDirectory,
         ownership: Ownership,
+        owner: ProcessIdentity? = nil,
         reservation: PortReservation? = nil,
         executable: String? = nil
     ) async throws -> SupervisorProcess {
@@ -59,6 +61,9 @@ package final class SupervisorProcess: Sendable {
         if ownership == .owned {
             plan.arguments += ["--lifeline", "4"]
             plan.inherited.append(lifeline.read)
+        }
+        if let owner {
+            plan.arguments += ["--owner", "\(owner.pid)", "--owner-start", "\(owner.startTicks)"]
         }
         plan.inherited += reservation?.share().prefix(4) ?? []
         plan.standardOutput = .descriptor(log)

@@ -17,13 +17,19 @@ struct SuperviseCommand: AsyncParsableCommand {
     @Option(help: "File descriptor whose end of file stops the cluster.")
     var lifeline: Int32?
 
+    @Option(help: "Process whose end stops the cluster.")
+    var owner: Int32?
+
+    @Option(help: "Start time of that process, in clock ticks since boot.")
+    var ownerStart: UInt64 = 0
+
     func run() async throws {
-        try await SupervisorMain(
-            SupervisorMain.Options(
-                directory: self.directory,
-                report: self.report,
-                lifeline: self.lifeline
-            )
-        ).run()
+        var options = SupervisorMain.Options(
+            directory: self.directory,
+            report: self.report,
+            lifeline: self.lifeline
+        )
+        options.owner = self.owner.map { ($0, self.ownerStart) }
+        try await SupervisorMain(options).run()
     }
 }

@@ -54,6 +54,14 @@ struct UpCommand: AsyncParsableCommand {
     )
     var diskFaults: Bool?
 
+    @Option(
+        help: ArgumentHelp(
+            "Stop the cluster when this process ends, even by SIGKILL. The data stays.",
+            valueName: "pid"
+        )
+    )
+    var owner: Int32?
+
     @OptionGroup var timeout: TimeoutOption
 
     @Flag(name: .shortAndLong, help: "No effect: the cluster always runs in the background.")
@@ -74,6 +82,7 @@ struct UpCommand: AsyncParsableCommand {
         request.links = self.links
         if let data = self.initial.data { try request.start(with: data, in: catalog) }
         try request.choose(self.launcher.launcher, in: catalog)
+        if let owner = self.owner { try request.tie(to: owner, in: catalog) }
         let up = ClusterUp(
             request,
             timeout: try self.timeout.limit(),

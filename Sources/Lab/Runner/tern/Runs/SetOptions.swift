@@ -63,7 +63,7 @@ extension OutputFormat {
                 "report  \(Screen.shortened(path: directory.report))",
                 "rerun   \(report.set.reproduce)",
             ],
-            [Screen.output.prose(report.sentence), ""],
+            [Screen.output.prose(report.sentenceWithStore), ""],
         ]
         let text = blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(
             separator: "\n\n"
