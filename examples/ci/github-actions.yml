@@ -14,6 +14,7 @@ jobs:
       # Replace this small system with the cluster file of your own.
       - run: tern init --system >system.yaml
       - run: tern run quick --cluster system.yaml --out results
+      # The other files of a run can hold keys, data and the values of variables.
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with: {name: tern-report, path: results/report.html}

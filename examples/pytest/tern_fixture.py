@@ -3,6 +3,7 @@
 Copy this file beside your tests, and add `pytest_plugins = ["tern_fixture"]` to conftest.py.
 It needs `tern` in PATH. The cluster has three members of etcd, unless the test has a marker:
 
+    @pytest.mark.cluster("five", store="tern")
     @pytest.mark.cluster("redis/cluster.yaml", disk_faults=True)
 """
 from __future__ import annotations
@@ -14,6 +15,7 @@ import pathlib
 import shlex
 import subprocess
 import uuid
+import warnings
 from collections.abc import Iterator
 
 import pytest
@@ -30,11 +32,22 @@ class Cluster:
                                 text=True, check=False)
         if result.returncode != 0:
             raise RuntimeError(f"tern {command} failed: {result.stdout}{result.stderr}")
+        if command.startswith("up "):
+            for line in result.stderr.splitlines():
+                if line.startswith("note: "):
+                    warnings.warn(line, stacklevel=2)
         return result.stdout
 
-    def up(self, file: str | pathlib.Path | None = None, *, disk_faults: bool = False) -> None:
-        """Starts the cluster of a file or a shipped one. A power loss needs `disk_faults`, which slows writes."""
-        words = ["up", "--name", self.name, str(file) if file else "--nodes=3"]
+    def up(self, file: str | pathlib.Path | None = None, *, store: str | None = None,
+           disk_faults: bool = False) -> None:
+        """Starts the cluster of a file or a shipped one, which stops at the latest when this process ends.
+
+        Without `store`, a file names its own, and any other cluster has etcd.
+        A power loss needs `disk_faults`, which slows writes.
+        """
+        words = ["up", "--name", self.name, "--owner", str(os.getpid()), str(file) if file else "--nodes=3"]
+        if store or not (file and os.path.isfile(file)):
+            words.append(f"--store={store or 'etcd'}")
         if disk_faults:
             words.append("--disk-faults")
         self.tern(shlex.join(words))
@@ -68,7 +81,7 @@ class Cluster:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "cluster(file=None, disk_faults=False): the cluster of the fixture `cluster`")
+    config.addinivalue_line("markers", "cluster(file=None, store=None, disk_faults=False): the fixture's cluster")
 
 
 @pytest.fixture

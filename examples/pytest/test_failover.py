@@ -1,6 +1,6 @@
 """A test that runs during the faults.
 
-    tern run demo --ready "set up" --wait 1m -- pytest -s examples/pytest/test_failover.py
+    tern run demo --store etcd --ready "set up" --wait 1m -- pytest -s examples/pytest/test_failover.py
 """
 import os
 import time
