@@ -14,6 +14,6 @@ system:
       ready: {output: ready for connections, timeout: 4m}
       # It aborts (128 + 6) if its disk fails.
       exits:
-        - {status: error, when: [stopped, cutOff, removed, deposed, diskError]}
+        - {status: error, when: [stopped, removed, diskError]}
         - {status: 134, when: diskError}
         - {status: any, when: damagedFiles, panics: true}

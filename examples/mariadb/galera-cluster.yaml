@@ -13,8 +13,9 @@ system:
       members: 3
       command: [./server.sh]
       ready: {output: ready for connections, timeout: 4m}
-      # It aborts (128 + 6) if its disk fails.
+      # It aborts (128 + 6) if its disk fails, and gives up a start during which it cannot reach the others.
       exits:
-        - {status: error, when: [stopped, cutOff, removed, deposed, diskError]}
+        - {status: error, when: [stopped, removed, diskError]}
         - {status: 134, when: diskError}
+        - {status: 1, when: cutOff}
         - {status: any, when: damagedFiles, panics: true}
