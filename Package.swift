@@ -312,8 +312,8 @@ let package = Package(
         edge(
             "Lab/Runner/Chaos",
             [
-                "Basics", "ClusterModel", "Clusters", "Disks", "Faults", "LabPlatform", "Launchers",
-                "Platform", "TLS", "Tracing",
+                "Basics", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "Faults", "LabPlatform",
+                "Launchers", "Platform", "TLS", "Tracing",
             ]
                 + nio
         ),
@@ -571,7 +571,10 @@ let package = Package(
         ),
         tests(
             "Lab/Runner/ChaosTests",
-            ["Chaos", "Clusters", "Faults", "LabPlatform", "Launchers", "Platform"] + nio
+            [
+                "Basics", "Chaos", "Clusters", "EtcdAPI", "Faults", "LabPlatform", "Launchers",
+                "Platform",
+            ] + nio
         ),
         tests(
             "Lab/Runner/ReportsTests",

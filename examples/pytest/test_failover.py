@@ -19,7 +19,7 @@ def retry(path, **request):
 
 def test_every_saved_order_can_be_read():
     retry("kv/put", key=encode("shop/open"), value=encode("yes"))
-    print("set up")
+    print("set up", flush=True)
     end = time.monotonic() + int(os.environ["TERN_DURATION"])
     count = 0
     while time.monotonic() < end:

@@ -12,7 +12,7 @@ LEDGER = os.open(os.environ["TERN_SHARED_DIR"] + "/ledger", os.O_WRONLY | os.O_C
 def record(event: str) -> None:
     """Appends to the ledger, whose length tells the lab the true order of all workers' entries."""
     os.write(LEDGER, f"{os.environ['TERN_INSTANCE']} {event}\n".encode())
-    print("tern:", event, "ledger", os.lseek(LEDGER, 0, os.SEEK_CUR))
+    print("tern:", event, "ledger", os.lseek(LEDGER, 0, os.SEEK_CUR), flush=True)
 
 
 def work(sentinels: Sentinel) -> None:
@@ -26,15 +26,15 @@ def work(sentinels: Sentinel) -> None:
             record("act")
             time.sleep(0.1)
     finally:
-        print("tern: release ledger")
+        print("tern: release ledger", flush=True)
 
 
 addresses = os.environ["TERN_ADDRESSES_SENTINEL"].split(",")
 cluster = Sentinel([(address, 26379) for address in addresses], socket_timeout=0.5)
-print("started")
+print("started", flush=True)
 while True:
     try:
         work(cluster)
     except RedisError as error:
-        print(error)
+        print(error, flush=True)
     time.sleep(0.2)

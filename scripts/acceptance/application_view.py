@@ -50,7 +50,8 @@ def run(store: str, scenario: str, client: pathlib.Path) -> pathlib.Path:
     kind, variable = ("tern", "TERN_TERND") if store.endswith("ternd") else ("etcd", "TERN_ETCD")
     tern = pathlib.Path(os.environ.get("TERN_PROGRAMS", ROOT / ".build/release")) / "tern"
     done = subprocess.run(
-        [tern, "run", experiment, "--store", kind, "--out", directory / "run", "--", client, f"-rate={RATE}"],
+        [tern, "run", experiment, "--store", kind, "--out", directory / "run", "--service",
+         "--", client, f"-rate={RATE}"],
         env={**os.environ, "XDG_STATE_HOME": str(directory), variable: find(store)},
         cwd=directory, capture_output=True, text=True, preexec_fn=die_with_parent, check=False,
     )

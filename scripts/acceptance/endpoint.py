@@ -130,7 +130,7 @@ def main() -> None:
     kubectl = shutil.which("kubectl") or CACHE / "kubernetes/bin/kubectl"
     subprocess.run([
         options.tern, "run", "endpoint", "--vary", "endpoint-check=tcp,readyz", "--vary", "store=etcd,tern",
-        "--repeat", "1", "--out", out, "--", "sh", "-c", LOOP, kubectl,
+        "--repeat", "1", "--out", out, "--service", "--", "sh", "-c", LOOP, kubectl,
     ], check=False)
     runs = [Run(path.parent) for path in sorted(out.glob("*/**/verdict.json"))]
     if len(runs) != 4:

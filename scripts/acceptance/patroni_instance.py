@@ -57,10 +57,10 @@ def main() -> int:
             timeline, _, moment = write.stdout.strip().partition("|")
             if write.returncode == 0:
                 if timeline != claimed:
-                    print("tern: claim primary", int(timeline, 16))
-                print("tern: act primary", moment)
+                    print("tern: claim primary", int(timeline, 16), flush=True)
+                print("tern: act primary", moment, flush=True)
             elif claimed:
-                print("tern: release primary")
+                print("tern: release primary", flush=True)
             claimed = timeline if write.returncode == 0 else None
             time.sleep(0.5)
         return patroni.returncode

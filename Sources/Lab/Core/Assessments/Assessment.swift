@@ -12,8 +12,6 @@ package struct Assessment: Sendable {
         package let redundancy: Redundancy
         /// The acknowledged writes that it rolled back or lost; nil if that is unknown.
         package let lostWrites: Int?
-        /// Nil unless it hit instances of the user's program.
-        package let takeover: Takeover?
     }
 
     /// In the order of `RunCourse.faults`.
@@ -35,8 +33,7 @@ package struct Assessment: Sendable {
         self.events = course.faults.map {
             Event(
                 redundancy: Redundancy(after: $0, in: course),
-                lostWrites: judgement.writes(lostBy: $0),
-                takeover: Takeover(after: $0, among: course.faults, in: course.program)
+                lostWrites: judgement.writes(lostBy: $0)
             )
         }
         self.notRun = history.events(of: UnsupportedEvent.self).map(\.event)

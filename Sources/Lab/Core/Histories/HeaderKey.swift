@@ -4,7 +4,7 @@ package enum HeaderKey: String {
     case cluster, store, system, subject, lacks, security, links, zones, conditions, data,
         privateData
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
-    case program, dependencies, kubernetes, apiservers, components, controllerLease
+    case program, election, dependencies, kubernetes, apiservers, components, controllerLease
     case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,
         startLimit
     case backupPeriod, promisedIsolation, finalRequests

@@ -17,8 +17,10 @@ package struct ProgramEvent: RunEvent, Hashable {
         case claim, act, release, note
         /// The value that the program believes a key to have, and a key that it keeps in the store.
         case value, registered
-        /// A claim, an action or a release with invalid arguments.
+        /// A line for the lab with invalid arguments, or one that is joined to other text.
         case malformed
+        /// An empty line after one for the lab, as when another thread has written before its line feed.
+        case emptyLine
     }
 
     package static let eventName = "program"
@@ -50,11 +52,14 @@ package struct ProgramEvent: RunEvent, Hashable {
 
     /// Parses a line of output; nil if it is not addressed to the lab.
     package init?(line: String, of instance: String, at time: Int64) {
-        let words = line.split { $0.isWhitespace || $0 == "\u{FEFF}" }
-        guard words.count >= 2, words[0].lowercased() == "tern:",
-            let kind = Kind(rawValue: words[1].lowercased()),
-            [.claim, .act, .release, .note, .value, .registered].contains(kind)
-        else { return nil }
+        let words = Self.words(of: line)
+        let reports = Self.reports(among: words)
+        guard let (position, kind) = reports.first else { return nil }
+        guard reports.count == 1, position == 0, words[0].lowercased() == "tern:" else {
+            guard reports.contains(where: { $0.kind != .note }) else { return nil }
+            self.init(.malformed, of: instance, at: time, text: words.joined(separator: " "))
+            return
+        }
         let number = words.count == 4 ? Int64(words[3]) : nil
         if kind == .note || kind == .value && words.count > 2 {
             self.init(kind, of: instance, at: time, text: words[2...].joined(separator: " "))
@@ -63,6 +68,37 @@ package struct ProgramEvent: RunEvent, Hashable {
         } else {
             self.init(.malformed, of: instance, at: time, text: words.joined(separator: " "))
         }
+    }
+
+    private static func words(of line: String) -> [Substring] {
+        line.split { $0.isWhitespace || $0 == "\u{FEFF}" }
+    }
+
+    /// The places at which a line for the lab begins. One in quotes is source code, as in a stack trace.
+    private static func reports(among words: [Substring]) -> [(position: Int, kind: Kind)] {
+        words.indices.dropLast().compactMap { position in
+            let word = words[position].lowercased()
+            guard word.hasSuffix("tern:"), !word.hasSuffix("\"tern:"), !word.hasSuffix("'tern:"),
+                let kind = Kind(rawValue: words[position + 1].lowercased()),
+                [.claim, .act, .release, .note, .value, .registered].contains(kind)
+            else { return nil }
+            return (position, kind)
+        }
+    }
+
+    /// Whether it is a malformed line that may stand for a line of one of these kinds.
+    package func mayHide(_ kinds: [Kind]) -> Bool {
+        self.kind == .malformed
+            && Self.reports(among: Self.words(of: self.text)).contains { kinds.contains($0.kind) }
+    }
+
+    /// A sentence that says why the lab does not rely on this line.
+    package var complaint: String {
+        let line = self.kind == .malformed ? self.text : "tern: \(self.kind.rawValue) \(self.text)"
+        let problem =
+            self.kind == .malformed ? "the lab cannot read" : "may be joined to other output"
+        return "\(self.instance) printed \"\(line.prefix(200))\", which \(problem)."
+            + " Print each such line alone, in one write, with only its documented words."
     }
 
     /// Escapes the control characters of the program's text, which verdicts quote.
@@ -95,7 +131,7 @@ package struct ProgramEvent: RunEvent, Hashable {
     package var value: String { String(self.text.drop { $0 != " " }.dropFirst()) }
 
     /// Whether a run has so many of its kind that reports do not list them.
-    package var isFrequent: Bool { self.kind == .act || self.kind == .value }
+    package var isFrequent: Bool { [.act, .value, .emptyLine].contains(self.kind) }
 
     package var endsProcess: Bool { [.exited, .restarting, .stopped, .killed].contains(self.kind) }
 

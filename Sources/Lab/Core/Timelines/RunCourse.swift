@@ -109,7 +109,14 @@ package struct RunCourse: Sendable {
         )
         timeline.leaders = LeaderSpan.fillingGaps(evidence.spans, until: duration)
 
-        let program = ProgramCourse(of: history, timeline, lastRequest: requests.end)
+        let program = ProgramCourse(
+            of: history,
+            timeline,
+            faults: faults,
+            circumstances,
+            lastRequest: requests.end,
+            until: duration
+        )
         let recoveries = RecoverySearch(
             steps,
             timeline,

@@ -12,7 +12,6 @@ package struct Caveat: Sendable, Hashable, Codable {
         package static let omittedSteps = Self(rawValue: "omittedSteps")
         package static let idleSteps = Self(rawValue: "idleSteps")
         package static let shortenedSteps = Self(rawValue: "shortenedSteps")
-        package static let idleProgram = Self(rawValue: "idleProgram")
         package static let delayedStart = Self(rawValue: "delayedStart")
         package static let untestedFiles = Self(rawValue: "untestedFiles")
         package static let uncheckedIsolation = Self(rawValue: "uncheckedIsolation")
@@ -63,7 +62,6 @@ extension Judgement {
             MappedFilesEvent.sentence(on: history).map {
                 Caveat(kind: .untestedFiles, sentence: $0)
             },
-            self.idleProgram,
             self.delayedStart,
             self.partialJump,
             self.partialDiskFault,
@@ -130,17 +128,6 @@ extension Judgement {
                     + " An operation with an unknown outcome may or may not have taken effect."
             )
         }
-    }
-
-    /// A lock that stays blocked for ever never has two holders.
-    private var idleProgram: Caveat? {
-        guard let action = self.course.program.events.last(where: { $0.kind == .act }),
-            let heal = self.course.faults.compactMap(\.requestedEnd).max(), action.time < heal
-        else { return nil }
-        return Caveat(
-            kind: .idleProgram,
-            sentence: "Your program did not act after the last fault, so it may not have recovered."
-        )
     }
 
     /// The parts of the schedule that did not happen as planned.

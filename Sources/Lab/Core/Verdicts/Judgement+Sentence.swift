@@ -61,11 +61,26 @@ extension Judgement {
         let faults = effects.summary ?? (completed.isEmpty ? withoutSteps : "")
         let exits = self.course.exits.sentences.joined(separator: " ")
         let versions = self.course.timeline.storeChanges(until: self.course.duration)
-        let first = [met, self.course.program.interruption].compactMap(\.self).joined(
+        let first = [met, self.course.program.summary].compactMap(\.self).joined(
             separator: " "
         )
         let others = [faults, completed] + versions + [exits, self.restores.summary]
         return [first] + others.filter { !$0.isEmpty }
             + self.caveatSentences
+    }
+}
+
+extension ProgramCourse {
+    /// What happened to the program of a run that holds; nil without a program.
+    fileprivate var summary: String? {
+        guard !self.instances.isEmpty else { return nil }
+        if self.handovers > 0 {
+            let longest = Self.resolution.text(of: self.takeovers.map(\.bounds).maximum)
+            return "Your program had \(Figures.quantity(self.handovers, "takeover")),"
+                + " and its longest time without a holder was \(longest)."
+        }
+        return self.lastEnds.allSatisfy { $0.kind == .exited }
+            ? "Your program finished without a failure."
+            : "Your program ran until the end without a failure."
     }
 }

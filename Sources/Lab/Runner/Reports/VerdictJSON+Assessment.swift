@@ -1,5 +1,7 @@
 import Assessments
 import Basics
+import Faults
+import Histories
 import LabEvents
 import Timelines
 import Verdicts
@@ -75,16 +77,25 @@ extension VerdictJSON {
             case .restored(let time): time
             case .reduced, .notObserved: nil
             }
-        var fields: [(String, JSONText)] = [
+        return [
             ("timeToFullRedundancy", .optional(time)),
             ("lostWrites", event.lostWrites.map { .integer($0) } ?? .null),
         ]
-        if case .by(let instance, let time) = event.takeover {
-            fields.append(
-                ("takeover", .object([("instance", .string(instance)), ("time", .integer(time))]))
-            )
-        }
-        return fields
+    }
+
+    /// The field of a fault after which another instance of the user's program took over.
+    static func takeover(
+        after fault: FaultRecord,
+        in program: ProgramCourse
+    ) -> [(String, JSONText)] {
+        guard let timed = program.longestTakeover(after: fault),
+            let instance = timed.takeover.successor, instance != timed.takeover.holder
+        else { return [] }
+        let takeover = JSONText.object([
+            ("instance", .string(instance)), ("time", .integer(timed.takeover.time.count)),
+            ("bounds", TimesJSON.bounds(timed.bounds)),
+        ])
+        return [("takeover", takeover)]
     }
 
     private static func component(_ component: ComponentCourse) -> JSONText {

@@ -202,6 +202,10 @@ enum VerdictJSON {
             fields.append(("sharesFailedRequests", .boolean(true)))
         }
         fields += Self.event(report.assessment.events[outage.fault])
+        fields += Self.takeover(
+            after: report.faults[outage.fault],
+            in: report.judgement.course.program
+        )
         return .object(fields + times.qualifications(of: step))
     }
 

@@ -101,6 +101,32 @@ import Verdicts
         #expect(try self.result(after: [self.line(.exited, at: time)]).status == .inconclusive)
     }
 
+    @Test(arguments: [
+        "tern: act job 7tern: value k b", "INFO tern: value k b", "donetern: value k b",
+        "tern: value k bdone",
+    ])
+    func `a report that is joined to other output convicts nobody`(text: String) throws {
+        let joined = try #require(ProgramEvent(line: text, of: "app1", at: 0))
+        let events = [self.change(to: "b", at: 13), joined.event(at: 14 * Self.second)]
+        let result = try self.result(
+            after: events + [self.line(.emptyLine, at: 14), self.line(.stopped, at: 40)]
+        )
+        #expect(result.status == .inconclusive)
+        #expect(result.sentence.contains(text))
+    }
+
+    @Test func `an empty line after a true report excuses no missed change`() throws {
+        let events = [
+            self.line(.emptyLine, at: 2), self.change(to: "b", at: 13), self.line(.stopped, at: 40),
+        ]
+        #expect(try self.result(after: events).status == .violated)
+    }
+
+    @Test func `a report in the source line of a stack trace is none`() {
+        #expect(ProgramEvent(line: #"  print("tern: value", key)"#, of: "app1", at: 0) == nil)
+        #expect(ProgramEvent(line: "  print('tern: act job 1')", of: "app1", at: 0) == nil)
+    }
+
     @Test func `a program that quits with one stale key has not recovered`() throws {
         let events = [
             self.line(.value, "j", at: 3),

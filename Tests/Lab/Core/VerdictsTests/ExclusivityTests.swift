@@ -7,18 +7,18 @@ import Verdicts
 @Suite struct ExclusivityTests {
     /// Checks lines that arrive a second apart, from 0 s on; `1 act x` is `tern: act x` from app1.
     ///
-    /// The lines after a pause arrive together if `inBurst`.
+    /// A number alone is an empty line. The lines after a pause arrive together if `inBurst`.
     private func check(
         _ script: String,
         pausing pause: Range<Double>? = nil,
         inBurst: Bool = false
     ) throws -> ExclusivityCheck {
         let events = script.split(separator: ", ").enumerated().compactMap { index, line in
-            ProgramEvent(
-                line: "tern:\(line.dropFirst())",
-                of: "app\(line.prefix(1))",
-                at: Int64(min(Double(index), inBurst ? pause?.upperBound ?? 0 : .infinity) * 1e9)
-            )
+            let time = Int64(min(Double(index), inBurst ? pause?.upperBound ?? 0 : .infinity) * 1e9)
+            let instance = "app\(line.prefix(1))"
+            return line.count == 1
+                ? ProgramEvent(.emptyLine, of: instance, at: time)
+                : ProgramEvent(line: "tern:\(line.dropFirst())", of: instance, at: time)
         }
         let fault = try pause.map {
             FaultRecord(
@@ -37,13 +37,17 @@ import Verdicts
         ("1 claim x, 1 release x, 2 claim x, 2 act x, 1 act x", .violated),
         ("1 claim x, 2 claim x, 1 act x, 2 act x", .holds),
         ("1 claim x, 1 act x, 2 claim x, 2 act x, 1 claim x, 1 act x", .holds),
-        ("1 claim x, 2 claim y, 2 act y, 1 act x", .holds),
+        ("1 claim x, 2 claim y, 2 act y, 1 act x", .inconclusive),
         ("1 claim x, 2 claim x, 2 act x 8, 1 act x 7", .holds),
         ("1 claim x, 2 claim x, 1 act x 9, 2 act x 8", .violated),
         ("2 claim x 5, 1 claim x 4, 1 act x 6, 2 act x 7", .holds),
         ("2 claim x 5, 2 act x 6, 1 claim x 4, 1 act x 7", .violated),
         ("1 claim x 4, 2 claim x 4, 1 act x 5, 2 act x 6, 1 claim x 4, 1 act x 7", .violated),
-        ("1 CLAIM\tx\r, 1 Act x", .holds),
+        ("1 CLAIM\tx\r, 1 Act x, 2 claim x, 2 act x", .holds),
+        ("1 claim x, 1 act x, 1 act x", .inconclusive),
+        ("1 claim x, 1 act x, 2 claim x, 2 act x, 1 note atern: claim x, 1 act x", .inconclusive),
+        ("1 claim x, 1 act x 742, 1, 2 claim x, 2 act x 8", .inconclusive),
+        ("1 claim x, 1, 1 act x 7, 1, 2 claim x, 2 act x 8", .holds),
         ("1 claim x, 1 note nothing to do", .inconclusive),
         ("1 claim x 4, 1 act x 5, 2 claim x", .inconclusive),
         ("1 act x", .inconclusive),
@@ -69,6 +73,14 @@ import Verdicts
         _ status: RunStatus
     ) throws {
         #expect(try self.check(script, pausing: 0.5..<2.9).result.status == status)
+    }
+
+    @Test(arguments: [("1 claim x, 1 act x", true), ("1 claim x", false), ("1 act x", false)])
+    func `a search can tell a run that lacks only a second holder`(
+        script: String,
+        lacks: Bool
+    ) throws {
+        #expect(try self.check(script).lacksOnlySecondHolder == lacks)
     }
 
     @Test func `a pause may delay several lines`() throws {

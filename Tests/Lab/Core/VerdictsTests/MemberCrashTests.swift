@@ -228,6 +228,22 @@ import Verdicts
         #expect(verdict.undecided.map(\.reason).contains(.environment) == isUndecided)
     }
 
+    @Test(arguments: [
+        ("power-loss n2", "EINTR", true), ("clock n2 +1s", "EINTR", true),
+        ("kill n2", "EINTR", false), ("power-loss n2", "EIO", false),
+    ])
+    func `the lab's own signal may interrupt a call that it intercepts`(
+        fault: String,
+        error: String,
+        isUndecided: Bool
+    ) throws {
+        let verdict = try self.judge(.panic, 0...40, under: fault, system: "toy") {
+            $0.sent = .init(signal: 15, time: 40 * Self.second - 37_000_000)
+            $0.log = ["OSError: \(error)"]
+        }
+        #expect(verdict.outcome.violations.isEmpty == isUndecided)
+    }
+
     @Test func `an interruption that the member does not blame excuses no crash`() throws {
         let event = InterruptedCallEvent(member: "n1").event(at: 4_500_000_000)
         let verdict = try self.judge(

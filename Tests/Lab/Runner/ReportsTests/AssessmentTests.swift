@@ -150,16 +150,11 @@ import Verdicts
         try run.fault("pause app2", on: ["app2"], 8_000..<9_000)
         let report = run.report()
         #expect(
-            report.assessment.events.map(\.takeover) == [
-                .by(instance: "app2", after: 2_400_000_000), .notNeeded, .missing,
+            report.faultRows.map { $0["takeover"] } == [
+                "app2 took over after 2.4 s", "no holder was lost", "app2 led again after 1.1 s",
             ]
         )
-        #expect(!report.judgement.caveats.contains { $0.kind == .idleProgram })
-        try run.fault("pause n1", on: ["n1"], 2_000..<9_500)
-        #expect(run.report().assessment.events.count { $0.takeover == .shared } == 1)
-        #expect(run.report().judgement.caveats.contains { $0.kind == .idleProgram })
         #expect(report.clusterOutages.isEmpty)
-        #expect(report.faultRows.first?["takeover"] == "app2 took over after 2.40 s")
         #expect(report.text(as: .markdown).ranges(of: "| app2 took over").count == 1)
         #expect(
             report.text(as: .html).contains("#3 pause app2")

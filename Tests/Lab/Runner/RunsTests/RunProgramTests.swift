@@ -22,7 +22,7 @@ import Timelines
         _ status: Int32
     ) async throws {
         let shell = try self.shell(
-            "duration: 6s\nschedule: [{at: 0s, fault: pause @holder, for: 4s}]\nexpectations: {exclusive: true}"
+            "duration: 7s\nsequential: true\nschedule: [{at: 1s, fault: pause @holder, for: lease}]\nexpectations: {exclusive: true}"
         )
         let root = (0..<5).reduce(#filePath) { path, _ in Files.parent(of: path) }
         let script = "exec python3 -B '\(root)/examples/election/\(name).py'"
@@ -47,7 +47,7 @@ import Timelines
             curl -s --noproxy '*' -m 1 "$ETCDCTL_ENDPOINTS/version" || echo unreachable
             wait
             """
-        try await shell.expect(0, "run try.yaml --instances 3", script: script)
+        try await shell.expect(0, "run try.yaml --instances 3 --service", script: script)
         #expect(try Files.readText(shell.latest.file("logs/app1.log")).contains("etcdserver"))
         #expect(try Files.readText(shell.latest.file("logs/app2.log")).contains("unreachable"))
         let history = try shell.history()
@@ -65,12 +65,27 @@ import Timelines
         )
         try await shell.expect(
             2,
-            "run try.yaml --instances 2",
+            "run try.yaml --instances 2 --service",
             script: "sleep 100",
             with: ["TERN_SABOTAGE": "isolate,pause,kill"]
         )
         #expect(
             try shell.history().faults.map(\.outcome) == [.ineffective, .ineffective, .ineffective]
+        )
+    }
+
+    @Test func `a program that is stopped must be declared a service`() async throws {
+        let shell = try self.shell("duration: 1s")
+        let output = try await shell.expect(2, "run try.yaml", script: "sleep 100")
+        #expect(output.contains("--wait") && output.contains("--service"))
+    }
+
+    @Test func `the lab does not let Python write a line in pieces`() async throws {
+        try await self.shell("duration: 1s").expect(
+            0,
+            "run try.yaml --wait 30s",
+            script: #"test -z "$PYTHONUNBUFFERED""#,
+            with: ["PYTHONUNBUFFERED": "1"]
         )
     }
 

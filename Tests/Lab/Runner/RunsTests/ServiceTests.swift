@@ -33,8 +33,8 @@ import Testing
             duration: 3s
             seed: 2
             programs:
-              - {name: web, command: [sh, -c, 'sleep 0.2; echo web >>order; echo up; sleep 100'], ready: {output: up}}
-              - {name: job, command: [sh, -c, 'echo job >>order; sleep 100']}
+              - {name: web, command: [sh, -c, 'sleep 0.2; echo web >>order; echo up; sleep 100'], ready: {output: up}, service: true}
+              - {name: job, command: [sh, -c, 'echo job >>order; sleep 100'], service: true}
             nemesis: {weights: {kill: 1, pause: 1, slow-cpu: 1}, targets: [web1, db], interval: 500ms, duration: 200ms, quiet: 900ms}
             """
         )
@@ -91,9 +91,10 @@ import Testing
             dependency: "until test -e go; do sleep 0.05; done; exit 7"
         )
         #expect(
-            try await shell.expect(2, "run try.yaml", script: "touch go; sleep 100").contains(
-                "dependency db ended"
-            )
+            try await shell.expect(2, "run try.yaml --service", script: "touch go; sleep 100")
+                .contains(
+                    "dependency db ended"
+                )
         )
     }
 
@@ -102,7 +103,11 @@ import Testing
             "duration: 4s\nsequential: true\nschedule: [{at: 1s, fault: backup b.db}, {at: 2s, fault: restore b.db}]"
         )
         let script = "while :; do '\(try BuiltTool.path("ternctl"))' put own value; sleep 0.1; done"
-        #expect(try await shell.expect(0, "run try.yaml", script: script).contains("rolled back"))
+        #expect(
+            try await shell.expect(0, "run try.yaml --service", script: script).contains(
+                "rolled back"
+            )
+        )
     }
 
     @Test func `slow-cpu takes processor time away, and its probe notices sabotage`() async throws {
@@ -110,7 +115,7 @@ import Testing
         let shell = try self.shell(
             """
             duration: 3s
-            program: {ready: {output: up}}
+            program: {ready: {output: up}, service: true}
             schedule: [{at: 0s, fault: slow-cpu app1 5%}]
             """
         )

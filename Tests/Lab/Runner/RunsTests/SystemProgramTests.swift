@@ -30,7 +30,8 @@ import Testing
         """
 
     private func shell(_ lines: String, workload: String = "none") throws -> Shell {
-        let program = "{command: [python3, app.py], instances: 2, ready: {output: reached}}"
+        let program =
+            "{command: [python3, -u, app.py], instances: 2, service: true, ready: {output: reached}}"
         let shell = try Shell(
             experiment: "workload: \(workload)\nprogram: \(program)\nduration: 3s\n\(lines)",
             cluster: "./system.yaml"

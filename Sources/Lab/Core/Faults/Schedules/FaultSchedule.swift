@@ -1,6 +1,9 @@
 public import Basics
 
 public struct ScheduledFault: Codable, Hashable, Sendable {
+    /// The least length of a step that outlasts a lease, in nanoseconds.
+    package static let leaseTimeMin: Int64 = 5_000_000_000
+
     /// When it starts: nanoseconds after the load began.
     public var at: Int64
     public var fault: Fault
@@ -13,6 +16,8 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
     public var condition: FaultCondition?
     /// True for an operation that starts although other members are down or cut off.
     public var isDuringFaults: Bool?
+    /// True if it lasts until the lease of a program's holder has expired; `duration` is then its least length.
+    public var outlastsLease: Bool?
 
     public init(at: Int64, fault: Fault, duration: Int64? = nil, isOptional: Bool = false) {
         self.at = at
@@ -33,7 +38,9 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
 extension ScheduledFault: CustomStringConvertible {
     /// One line for people: `at 5s: kill @leader for 4s`.
     public var description: String {
-        let length = self.duration.map { " for \(SpanText.print($0))" } ?? ""
+        let time =
+            self.outlastsLease == true ? "longer than the lease" : self.duration.map(SpanText.print)
+        let length = time.map { " for \($0)" } ?? ""
         let condition = self.condition.map { ", when \($0)" } ?? ""
         let overlap = self.isDuringFaults == true ? ", during faults" : ""
         return "at \(SpanText.print(self.at))\(condition)\(overlap): \(self.fault)\(length)"

@@ -68,13 +68,15 @@ package struct Circumstances: Sendable {
     package func timeline(
         of time: Range<Int64>,
         unknown: [UnknownTime] = [],
-        needsQuorum: Bool = true
+        needsQuorum: Bool = true,
+        excluding others: [Range<Int64>] = []
     ) -> Timeline {
+        let gaps = needsQuorum ? self.majority.gaps : []
         let shared = self.interference(during: time) + (needsQuorum ? self.unknownQuorum : [])
         return Timeline(
             time,
             notServed: [time],
-            excluded: needsQuorum ? self.majority.gaps : [],
+            excluded: others.isEmpty ? gaps : (gaps.parts(of: time) + others).merged,
             unknown: unknown + shared.filter { $0.time.overlaps(time) }
         )
     }

@@ -101,6 +101,14 @@ extension CheckName {
         _ in
         result.longest("time with a stale state in the program")
     }
+    package static let takeovers = Self(
+        "takeovers",
+        "Takeovers",
+        "The program had a working holder after each fault"
+    )
+    package static let takeoverWithin = Self("takeoverWithin", "Takeover times") { result, _ in
+        result.longest("takeover")
+    }
     package static let exclusive = Self(
         "exclusive",
         "Exclusivity",

@@ -184,10 +184,20 @@ struct CrashReview {
         let wasInterrupted = self.interruptions[crash.member, default: []].contains {
             $0.time >= crash.startedAt ?? .min && Self.interruptionOffsets.contains($0.time - time)
         }
-        return wasInterrupted
+        // A member that dies of the lab's own signal may make no further call by which to notice that.
+        let wasSignalled =
+            crash.sent.map { Self.interruptionOffsets.contains($0.time - time) } == true
+            && self.interceptsCalls
+        return (wasInterrupted || wasSignalled)
             && crash.log.contains {
                 $0.contains("EINTR") || $0.lowercased().contains("interrupted system call")
             }
+    }
+
+    private var interceptsCalls: Bool {
+        let needs = self.course.faults.flatMap(\.fault.requirements)
+        return !self.course.history.hasEtcdAPI
+            && [Capability.fileCalls, .syncCalls, .clocks].contains(where: needs.contains)
     }
 
     /// Adds a remark on a panic or a signal that is no violation, and with `always` on an error status too.

@@ -23,7 +23,9 @@ extension Expectations {
             self.lostAcks.map {
                 LostWriteChecker(limit: $0, checks: checks, model: model, load: load)
             },
-            self.exitStatus.map { ExitChecker(status: $0) },
+            self.exitStatus.map { ExitChecker(status: $0, services: self.serviceInstances) },
+            course.program.holders.isObserved ? TakeoverChecker(limit: self.takeoverWithin) : nil,
+            self.takeoverWithin.map { TakeoverLimit(limit: $0) },
             self.exclusive ? course.exclusivity : nil,
             self.convergesWithin != nil || course.program.declaresKeys
                 ? ConvergenceCheck(
@@ -56,6 +58,15 @@ extension Expectations {
                 course.isUnfinished ? "the run was interrupted" : "the run ended at its violation"
             results[index] = ExpectationResult.notApplicable(cause)
                 .named(.progress)
+        }
+        if results.contains(where: { $0.status == .violated }) {
+            // After a violation, the lab waits neither for a holder nor for a program's exit.
+            for (index, result) in results.enumerated()
+            where [.takeovers, .exitStatus].contains(result.name) && result.status == .inconclusive
+            {
+                results[index] = ExpectationResult.notApplicable("the run ended at its violation")
+                    .named(result.name, expected: result.expected)
+            }
         }
         let versions = ExpectationResult.notApplicable("the store lacks version").named(
             .keyVersions

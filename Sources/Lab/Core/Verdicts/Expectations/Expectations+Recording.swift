@@ -29,6 +29,12 @@ extension Expectations {
         words += self.percentiles.map { "\($0.name)=\(SpanText.print($0.limit))" }
         if let limit = self.failedRequests { words.append("failedRequests=\(limit)") }
         if let status = self.exitStatus { words.append("exitStatus=\(status)") }
+        if !self.serviceInstances.isEmpty {
+            words.append("serviceInstances=\(self.serviceInstances.joined(separator: ","))")
+        }
+        if let limit = self.takeoverWithin {
+            words.append("takeoverWithin=\(SpanText.print(limit))")
+        }
         if self.exclusive { words.append("exclusive") }
         if let limit = self.convergesWithin {
             words.append("convergesWithin=\(SpanText.print(limit))")
@@ -111,6 +117,11 @@ extension Expectations {
         case "leaderOverlap":
             guard let limit = try? SpanText.parse(value) else { return false }
             self.leaderOverlap = limit
+        case "serviceInstances":
+            self.serviceInstances = value.split(separator: ",").map(String.init)
+        case "takeoverWithin":
+            guard let limit = try? SpanText.parse(value) else { return false }
+            self.takeoverWithin = limit
         case "convergesWithin":
             guard let limit = try? SpanText.parse(value) else { return false }
             self.convergesWithin = limit

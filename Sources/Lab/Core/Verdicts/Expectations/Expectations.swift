@@ -37,6 +37,10 @@ package struct Expectations: Sendable, Hashable {
     package var failedRequests: FailureLimit?
     /// The status with which the user's program must exit; nil in a run without one.
     package var exitStatus: Int?
+    /// The instances that are declared to run until the lab stops them.
+    package var serviceInstances: [String] = []
+    /// The longest time without a working holder in the user's program, in nanoseconds; nil for no promise.
+    package var takeoverWithin: Int64?
     /// Whether it is a violation if a holder in the user's program acts after a later one.
     package var exclusive = false
     /// The time without a fault in which the user's program must agree with its keys, in nanoseconds; nil for the default.

@@ -21,6 +21,8 @@ package struct ConvergenceCheck: Checker {
     package let longest: Int64?
     /// The first lag above the limit, and its part without a fault.
     private let excess: (lag: ProgramKeyState.Lag, calm: Range<Int64>)?
+    /// An unreadable line that keeps the check from deciding.
+    private let doubtfulLine: ProgramEvent?
     private let limit: Int64
     private let evidence: [Evidence]
     /// Whether the program has named any key.
@@ -35,6 +37,7 @@ package struct ConvergenceCheck: Checker {
         var state = ProgramKeyState()
         var exits: [Exit] = []
         var kinds: Set<ProgramEvent.Kind> = []
+        var unreadable: ProgramEvent?
         let events = history.events.filter {
             [ProgramEvent.eventName, KeyEvent.eventName].contains($0.name)
         }
@@ -47,6 +50,7 @@ package struct ConvergenceCheck: Checker {
                 }
                 state.take(line)
                 kinds.insert(line.kind)
+                if unreadable == nil, line.mayHide([.value, .registered]) { unreadable = line }
             } else if let key = KeyEvent(event) {
                 state.take(key, at: event.time)
             }
@@ -65,7 +69,8 @@ package struct ConvergenceCheck: Checker {
         }
         let limit = limit ?? Self.usualLimit
         self.limit = limit
-        self.excess = pieces.filter { $0.calm.count > limit }.min {
+        let excesses = pieces.filter { $0.calm.count > limit }
+        self.excess = excesses.filter { $0.lag.doubtfulLine == nil }.min {
             ($0.calm.lowerBound, $0.lag.subject.instance, $0.lag.subject.key) < (
                 $1.calm.lowerBound, $1.lag.subject.instance, $1.lag.subject.key
             )
@@ -86,6 +91,12 @@ package struct ConvergenceCheck: Checker {
             ),
         ]
         self.hasKeys = !kinds.isDisjoint(with: [.value, .registered])
+        // The line may also have named a key that the lab has therefore not followed.
+        self.doubtfulLine =
+            unreadable
+            ?? excesses.compactMap(\.lag.doubtfulLine).min {
+                ($0.time, $0.instance) < ($1.time, $1.instance)
+            }
     }
 
     package var isViolated: Bool { self.excess != nil }
@@ -93,6 +104,9 @@ package struct ConvergenceCheck: Checker {
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
     func check(_ course: RunCourse) -> ExpectationResult {
+        if self.excess == nil, let line = self.doubtfulLine {
+            return .undecided(line.complaint, evidence: self.evidence)
+        }
         guard self.hasKeys else {
             return .notApplicable("no instance printed \"tern: value\" or \"tern: registered\"")
         }

@@ -26,14 +26,31 @@ package struct ExclusivityCheck: Checker, Sendable {
     private let faults: [FaultRecord]
     private let clock: LoadClock
     private var counts = (claims: 0, actions: 0)
+    /// Each instance's lines that are unreadable, or that may be joined to other output.
+    private var doubtfulLines: [String: [ProgramEvent]] = [:]
+    /// Whether the program need not print lines, because the lab has watched its election.
+    private let isOptional: Bool
+    /// Whether two instances have acted on one resource.
+    package private(set) var hasSecondHolder = false
 
-    package init(_ events: [ProgramEvent], faults: [FaultRecord], clock: LoadClock) {
+    package init(
+        _ events: [ProgramEvent],
+        faults: [FaultRecord],
+        clock: LoadClock,
+        isOptional: Bool = false
+    ) {
         self.clock = clock
         self.faults = faults
-        if let line = events.first(where: { $0.kind == .malformed }) {
-            self.doubts.append(
-                "\(line.instance) printed \"\(line.text)\", but the line takes a name and an optional integer."
-            )
+        self.isOptional = isOptional
+        var previous: [String: ProgramEvent] = [:]
+        for event in events {
+            let last = previous.updateValue(event, forKey: event.instance)
+            if event.mayHide([.claim, .act, .release]) {
+                if self.doubts.isEmpty { self.doubts.append(event.complaint) }
+                self.doubtfulLines[event.instance, default: []].append(event)
+            } else if event.kind == .emptyLine, let last, [.claim, .act].contains(last.kind) {
+                self.doubtfulLines[event.instance, default: []].append(last)
+            }
         }
         let instances = Set(events.map(\.instance))
         let delays = faults.map { Delay(fault: $0, instances: $0.hit.filter(instances.contains)) }
@@ -42,11 +59,12 @@ package struct ExclusivityCheck: Checker, Sendable {
         {
             self.check(name, lines, delays)
         }
-        if self.counts.actions == 0 {
-            self.doubts.append(
-                "No instance printed \"tern: act NAME\", so exclusivity could not be checked."
-            )
-        }
+    }
+
+    /// Whether a second holder is all that it lacks to hold.
+    package var lacksOnlySecondHolder: Bool {
+        self.counts.actions > 0 && !self.hasSecondHolder && self.doubts.isEmpty
+            && self.witness.isEmpty
     }
 
     package var violation: Violation? {
@@ -109,13 +127,34 @@ package struct ExclusivityCheck: Checker, Sendable {
         if let finding = self.violation {
             return .violated(finding, evidence: evidence)
         }
-        return self.doubts.first.map { .undecided($0, evidence: evidence) } ?? .met(evidence)
+        if let doubt = self.doubts.first { return .undecided(doubt, evidence: evidence) }
+        if self.isOptional, self.counts == (0, 0) {
+            return .notApplicable("the key does not show whether an old holder stops acting")
+        }
+        guard self.counts.actions > 0 else {
+            let remedy =
+                self.isOptional
+                ? ""
+                : " Print and flush that line, or check only the takeovers with --election KEY."
+            return .undecided(
+                "No instance printed \"tern: act NAME\", so exclusivity could not be checked.\(remedy)",
+                evidence: evidence
+            )
+        }
+        guard self.hasSecondHolder else {
+            return .undecided(
+                "No second instance acted on a resource, so exclusivity was not tested. Run several instances, and let a fault on @holder outlast its lease.",
+                evidence: evidence
+            )
+        }
+        return .met(evidence)
     }
 
     private mutating func check(_ name: String, _ lines: [ProgramEvent], _ delays: [Delay]) {
         let acts = lines.filter { $0.kind == .act }
         self.counts.actions += acts.count
         self.counts.claims += lines.count - acts.count
+        if acts.contains(where: { $0.instance != acts[0].instance }) { self.hasSecondHolder = true }
         var lines = lines
         if acts.contains(where: { $0.number == nil }), acts.contains(where: { $0.number != nil }) {
             self.doubts.append("Only some actions on \"\(name)\" have a sequence number.")
@@ -129,12 +168,23 @@ package struct ExclusivityCheck: Checker, Sendable {
             self.doubts.append("An instance acted on \"\(name)\" without printing a claim first.")
         }
         if let witness = Self.violation(among: placed) {
-            if witness[1].act.time < self.witness.last?.act.time ?? .max { self.witness = witness }
+            if let line = witness.compactMap(self.doubtfulLine).first {
+                self.doubts.append(line.complaint)
+            } else if witness[1].act.time < self.witness.last?.act.time ?? .max {
+                self.witness = witness
+            }
         } else if let late = Self.violation(among: Self.place(lines, []))?.last?.act {
             self.doubts.append(
                 "\(late.instance) reported an action on \"\(name)\" at \(self.clock.moment(late.time)), after"
                     + " another holder, but a fault may have delayed a line. Add numbers to the lines to decide it."
             )
+        }
+    }
+
+    /// A line from the claim to the action that the lab may have misread, and that would then change their order.
+    private func doubtfulLine(of action: Action) -> ProgramEvent? {
+        self.doubtfulLines[action.act.instance]?.first {
+            action.claim.time <= $0.time && $0.time <= action.act.time
         }
     }
 
@@ -239,6 +289,11 @@ package struct ExclusivityCheck: Checker, Sendable {
 
 extension RunCourse {
     package var exclusivity: ExclusivityCheck {
-        ExclusivityCheck(self.program.events, faults: self.faults, clock: self.clock)
+        ExclusivityCheck(
+            self.program.events,
+            faults: self.faults,
+            clock: self.clock,
+            isOptional: self.history.election != nil
+        )
     }
 }

@@ -7,6 +7,8 @@ import Timelines
 struct ExitChecker: Checker {
     let name = CheckName.exitStatus
     let status: Int
+    /// The instances that the user has declared to run until they are stopped.
+    let services: [String]
 
     var expected: ExpectationResult.Limit { .exitStatus(self.status) }
 
@@ -41,6 +43,9 @@ struct ExitChecker: Checker {
                 evidence: evidence
             )
         }
+        if let doubt = self.unfinishedTest(in: course.program) ?? self.earlyEnd(in: course) {
+            return .undecided(doubt, observed: .unknown, evidence: evidence)
+        }
         let restarts = ends.count { $0.kind == .restarting }
         guard restarts == 0 else {
             return .met(
@@ -49,9 +54,7 @@ struct ExitChecker: Checker {
                 note: "With a restart policy, an exit during or soon after a fault is no violation."
             )
         }
-        let finished = course.program.instances.compactMap { name in
-            ends.last { $0.instance == name }
-        }.filter { $0.kind == .exited }
+        let finished = course.program.lastEnds.filter { $0.kind == .exited }
         guard let last = finished.min(by: { $0.time < $1.time }) else {
             return .met(evidence, observed: .remark("no failure until the lab stopped it"))
         }
@@ -63,6 +66,36 @@ struct ExitChecker: Checker {
                 ? "\(course.program.instances.count == 1 ? "The program" : last.instance) exited at \(course.clock.moment(last.time)), before the last fault."
                 : ""
         )
+    }
+
+    /// A sentence if the lab has stopped a program of which it knows nothing else.
+    private func unfinishedTest(in program: ProgramCourse) -> String? {
+        let reporting = program.events.lazy.filter {
+            [.act, .value, .registered].contains($0.kind)
+        }
+        let elected = program.holders.election?.states.compactMap(\.event.instance) ?? []
+        let known = Set(
+            Set(reporting.map(\.instance) + elected + self.services).map(ProgramCourse.program)
+        )
+        // The check of the election says why it has no holder.
+        guard program.holders.election == nil || !elected.isEmpty else { return nil }
+        let stopped = program.lastEnds.first {
+            [.stopped, .killed].contains($0.kind)
+                && !known.contains(ProgramCourse.program(of: $0.instance))
+        }
+        return stopped.map {
+            "The lab had to stop \($0.instance), which may be a test suite with a failed test."
+                + " Give a test --wait DURATION, or declare a service with --service."
+        }
+    }
+
+    /// A sentence if no program has met a fault.
+    private func earlyEnd(in course: RunCourse) -> String? {
+        guard let first = course.faults.first, let last = course.program.lastEnds.map(\.time).max(),
+            last < first.requestedStart
+        else { return nil }
+        return "Your program ended at \(course.clock.moment(last)), before the first fault."
+            + " Let it run for longer, or start the faults earlier."
     }
 
     /// A program may notice a fault only when a lease or a timeout of its own has run out.

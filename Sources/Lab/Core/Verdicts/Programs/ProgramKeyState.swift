@@ -18,6 +18,8 @@ package struct ProgramKeyState: Sendable {
         package let stored: String
         /// Whether it ended because the statement became true.
         package var hasConverged = false
+        /// A line of the instance that the lab may have misread, so that the lag proves nothing.
+        var doubtfulLine: ProgramEvent?
     }
 
     /// The reported value of each subject; empty for a registration.
@@ -27,18 +29,28 @@ package struct ProgramKeyState: Sendable {
     /// The states of keys that a program has reported correctly.
     private(set) var followed: Set<KeyEvent> = []
     private var keys: [String: KeyEvent] = [:]
+    /// The lines that may have replaced a statement, or may have been misread as it.
+    private var doubtfulLines: [Subject: ProgramEvent] = [:]
+    private var lastEvents: [String: ProgramEvent] = [:]
 
     package init() {}
 
     package mutating func take(_ event: ProgramEvent) {
-        if event.kind == .value || event.kind == .registered {
-            let subject = Subject(
-                instance: event.instance,
-                key: event.key,
-                isRegistration: event.kind == .registered
-            )
+        let previous = self.lastEvents.updateValue(event, forKey: event.instance)
+        if let subject = Subject(of: event) {
             self.statements[subject] = event.value
+            self.doubt(subject, because: nil)
             return self.update(subject, at: event.time)
+        }
+        if event.kind == .emptyLine, let previous, let subject = Subject(of: previous),
+            self.isTrue(subject) != true
+        {
+            return self.doubt(subject, because: previous)
+        }
+        if event.mayHide([.value, .registered, .release]) {
+            for subject in self.statements.keys where subject.instance == event.instance {
+                self.doubt(subject, because: event)
+            }
         }
         guard event.endsProcess || event.kind == .release else { return }
         for subject in self.statements.keys
@@ -57,6 +69,12 @@ package struct ProgramKeyState: Sendable {
             }
             self.update(subject, at: time)
         }
+    }
+
+    private mutating func doubt(_ subject: Subject, because line: ProgramEvent?) {
+        self.doubtfulLines[subject] = line
+        // A readable line does not show since when the instance has known its value.
+        if let line { self.open[subject]?.doubtfulLine = line }
     }
 
     /// Nil if the lab cannot tell.
@@ -82,7 +100,8 @@ package struct ProgramKeyState: Sendable {
             subject: subject,
             time: time..<Int64.max,
             reported: "",
-            stored: self.keys[subject.key]?.value ?? ""
+            stored: self.keys[subject.key]?.value ?? "",
+            doubtfulLine: self.doubtfulLines[subject]
         )
         self.open[subject, default: new].reported = self.statements[subject] ?? ""
     }
@@ -92,5 +111,13 @@ package struct ProgramKeyState: Sendable {
         lag.time = lag.time.lowerBound..<max(lag.time.lowerBound, time)
         lag.hasConverged = hasConverged
         self.closed.append(lag)
+    }
+}
+
+extension ProgramKeyState.Subject {
+    /// Nil unless the line states a value or a registration.
+    fileprivate init?(of line: ProgramEvent) {
+        guard line.kind == .value || line.kind == .registered else { return nil }
+        self.init(instance: line.instance, key: line.key, isRegistration: line.kind == .registered)
     }
 }

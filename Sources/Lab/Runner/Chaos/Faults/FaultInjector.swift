@@ -86,6 +86,22 @@ package actor FaultInjector {
         self.proxies[instance.name] = proxies
     }
 
+    /// The one instance that has a key's lease, or else the one whose transaction has made its revision.
+    ///
+    /// A restore repeats revisions, so only those since a time of the monotonic clock count.
+    package func writer(lease: Int64, revision: Int64, since: Int64) async -> String? {
+        for (finding, earliest) in [
+            (ResponseReader.Finding.lease(lease), .min), (.revision(revision), since),
+        ] {
+            var names: [String] = []
+            for (name, links) in self.proxies {
+                if let time = await links.time(of: finding), time >= earliest { names.append(name) }
+            }
+            if names.count == 1 { return names[0] }
+        }
+        return nil
+    }
+
     package func add(_ links: APIServerLinks) { self.apiserverLinks = links }
 
     /// Every fault so far, by number.

@@ -13,7 +13,8 @@ package struct InstanceLinks: Sendable {
     private let fabric: LinkFabric
     private let members: [ResolvedMember]
 
-    package init(_ access: ClusterAccess) async throws {
+    /// With `readsResponses`, it learns which leases and revisions are the instance's.
+    package init(_ access: ClusterAccess, readsResponses: Bool) async throws {
         self.members = access.cluster.voters
         let proxied = self.members.map { member in
             let target = LinkAddress(member.advertiseClientURL)
@@ -23,6 +24,7 @@ package struct InstanceLinks: Sendable {
             return proxied
         }
         self.fabric = try await LinkFabric.start(members: proxied, seed: 0)
+        if readsResponses { await self.fabric.readResponses() }
     }
 
     var names: [String] { self.members.map(\.name) }
@@ -36,6 +38,11 @@ package struct InstanceLinks: Sendable {
             urls.append("\(member.advertiseClientURL.isSecure ? "https" : "http")://\(address)")
         }
         return urls.joined(separator: ",")
+    }
+
+    /// When a member last sent the instance this, on the monotonic clock.
+    func time(of finding: ResponseReader.Finding) async -> Int64? {
+        await self.fabric.responses?.time(of: finding)
     }
 
     func block(_ members: [String], with effect: LinkEffect, fault id: Int) async {

@@ -46,6 +46,8 @@ package final class LinkFabric {
     private var isShortOfMeans = false
     /// How long bytes waited on each link for nobody but the fabric.
     package private(set) var delays = DelayLog()
+    /// Nil unless the responses of the members are read.
+    private(set) var responses: ResponseLog?
 
     private init(seed: UInt64) {
         self.random = SeededRandom(seed: seed)
@@ -65,6 +67,9 @@ package final class LinkFabric {
         }
         return fabric
     }
+
+    /// Reads the responses on all later connections.
+    func readResponses() { self.responses = ResponseLog() }
 
     /// Opens the proxies of new members, and closes those of members that are no longer listed.
     package func follow(_ members: [FabricMember]) throws {

@@ -33,6 +33,7 @@ final class ProxiedConnection {
     private(set) var doomed = false
     private var countedReset = false
     private var closedSides = 0
+    private var reader = ResponseReader()
 
     init(
         id: UInt64,
@@ -66,6 +67,11 @@ final class ProxiedConnection {
         self.dialIfPossible()
         self.forth.advance()
         self.back.advance()
+    }
+
+    func readResponses(_ bytes: UnsafeRawBufferPointer) {
+        guard let log = self.fabric.responses else { return }
+        log.add(self.reader.take(bytes))
     }
 
     /// Ends a connection nobody could be found for.

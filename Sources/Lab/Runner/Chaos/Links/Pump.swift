@@ -87,6 +87,7 @@ final class Pump {
     func received(_ bytes: UnsafeRawBufferPointer, delay: Int64) {
         guard !self.sealed, let link = self.link else { return }
         self.noteDelay(delay, on: link)
+        if self === self.connection.back { self.connection.readResponses(bytes) }
         if link.isOpen && self.queue.isEmpty && !self.connection.doomed && self.sink.acceptsBytes {
             self.count(bytes.count, over: link)
             guard self.sink.send(bytes) else { return self.sink.died() }

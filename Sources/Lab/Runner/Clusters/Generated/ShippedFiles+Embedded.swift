@@ -67,24 +67,26 @@ systemd:
 "experiments/app-failover.yaml": ##"""
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# For a program that elects a leader or holds a lock, with a lease of up to 3 s. Its holder is paused,
-# cut off, killed and paused again, and then the store loses its leader.
-#     tern run app-failover -- python3 examples/election/fenced.py
+# For a program that elects a leader or holds a lock. Its holder is paused, cut off, killed and paused
+# again, each time for longer than its lease. Then all instances lose their leases, and the store its leader.
+#     tern run app-failover --election /my/leader -- ./my-service
 apiVersion: tern/v1
 kind: Experiment
 description: Your program while its holder is paused, cut off and killed.
 cluster: three
 rate: 50
 clients: 3
-duration: 30s
+duration: 37s
 program:
   instances: 3
+sequential: true
 schedule:
-  - {at: 2s, fault: "pause @holder", for: 5s}
-  - {at: 8s, fault: "isolate @holder", for: 5s}
-  - {at: 14s, fault: "kill @holder", for: 3s}
-  - {at: 19s, fault: "pause @holder", for: 5s}
-  - {at: 25s, fault: "kill @leader", for: 3s}
+  - {at: 2s, fault: "pause @holder", for: lease}
+  - {at: 8s, fault: "isolate @holder", for: lease}
+  - {at: 14s, fault: "kill @holder", for: lease}
+  - {at: 20s, fault: "pause @holder", for: lease}
+  - {at: 26s, fault: "pause @apps", for: lease}
+  - {at: 32s, fault: "kill @leader", for: 3s}
 expectations:
   linearizable: true
   lostAcks: 0

@@ -221,6 +221,13 @@ extension Experiment {
             if let problem = self.conditionProblem(of: step) {
                 problems.append(item.problem(problem))
             }
+            if step.outlastsLease == true, !self.isSequential {
+                problems.append(
+                    item.problem(
+                        "\"for: lease\" needs sequential: true, because its length is not known in advance"
+                    )
+                )
+            }
             if step.at >= self.duration { late.append(item) }
             steps.append(step)
             self.mentions += Self.mentions(of: step.fault, at: item["fault"]?.position)
@@ -294,6 +301,9 @@ extension Experiment {
                         "a restart would hide the result of a program that must finish; remove restart or wait"
                     )
                 )
+            }
+            if let wait = value["wait"], program.isService {
+                problems.append(wait.problem("a service does not finish; remove service or wait"))
             }
             self.programs.append(program)
         }

@@ -53,6 +53,8 @@ package struct Experiment: Sendable, Hashable {
     package var upgradeTarget: MemberStore?
     package var expectations = Expectations()
     package var programs: [Program] = []
+    /// The key or prefix of the programs' election or lock, which the lab watches.
+    package var election: String?
     /// The changes that the lab has made to it, a sentence each.
     package var notes: [String] = []
 

@@ -35,6 +35,7 @@ package enum ExperimentDescription {
         ),
     ])
     static let roundRobin = "round-robin"
+    static let lease = "lease"
 
     package static let experiment = FileKeys<Experiment, Experiment>(
         "experiment",
@@ -236,6 +237,13 @@ package enum ExperimentDescription {
             write: { $0.programs.count > 1 ? .array($0.programs.map(Self.program.document)) : nil }
         )
         keys.add(
+            "election",
+            .text(YAMLText("a key or a prefix", pattern: ".+")),
+            "The key or prefix in etcd of your program's election or lock. The lab watches it to find @holder and to time takeovers.",
+            read: { $0.election = $1.string },
+            write: { $0.election.map(JSONText.string) }
+        )
+        keys.add(
             "expectations",
             Self.expectations.shape,
             "The guarantees and limits that the run is checked against.",
@@ -387,6 +395,13 @@ package enum ExperimentDescription {
             read: { $0.wait = $1.nanoseconds },
             write: { $0.wait.map(JSONText.span) }
         )
+        keys.add(
+            "service",
+            .boolean,
+            "Whether it is meant to run until the lab stops it, unlike a test suite. Default: false.",
+            read: { $0.isService = $1.boolean ?? false },
+            write: { $0.isService ? .boolean(true) : nil }
+        )
     }
 
     static let step = FileKeys<ScheduledFault?, ScheduledFault>(
@@ -426,10 +441,18 @@ package enum ExperimentDescription {
         )
         keys.add(
             "for",
-            .duration,
-            "The duration. Default: until the load ends.",
-            check: { $0?.duration = $1.length(of: "fault", &$2) },
-            write: { $0.duration.map(JSONText.span) }
+            .either([.choice([Self.lease]), .duration]),
+            "The duration, or lease to outlast the lease of your program's holder. Default: until the load ends.",
+            check: { step, value, problems in
+                let outlastsLease = value.string == Self.lease
+                step?.outlastsLease = outlastsLease ? true : nil
+                step?.duration =
+                    outlastsLease
+                    ? ScheduledFault.leaseTimeMin : value.length(of: "fault", &problems)
+            },
+            write: {
+                $0.outlastsLease == true ? .string(Self.lease) : $0.duration.map(JSONText.span)
+            }
         )
         keys.add(
             "seed",
@@ -586,6 +609,13 @@ package enum ExperimentDescription {
             "Whether it is a violation if a holder in the program acts after a later one. Default: false.",
             read: { $0.exclusive = $1.boolean ?? false },
             write: { $0.exclusive ? .boolean(true) : nil }
+        )
+        keys.add(
+            "takeoverWithin",
+            .duration,
+            "The maximum time from a fault on your program's holder until it has a working holder again.",
+            check: { $0.takeoverWithin = $1.length(of: "limit", &$2) },
+            write: { $0.takeoverWithin.map(JSONText.span) }
         )
         keys.add(
             "convergesWithin",

@@ -16,6 +16,8 @@ package struct Program: Sendable, Hashable {
     package var count = 1
     /// How long it may take to exit by itself after the recovery, in nanoseconds; nil if the lab stops it.
     package var wait: Int64?
+    /// Whether it is declared to run until the lab stops it.
+    package var isService = false
 
     package var names: [String] { (1...self.count).map { "\(self.service.name)\($0)" } }
     package var text: String { ShellWord.line(self.service.command) }
@@ -24,6 +26,9 @@ package struct Program: Sendable, Hashable {
 extension Experiment {
     /// The names of all programs' instances.
     package var instances: [String] { self.programs.flatMap(\.names) }
+
+    /// Whether a step has `for: lease`.
+    package var outlastsLeases: Bool { self.steps.contains { $0.outlastsLease == true } }
 
     /// Whether a fault cuts one of the instances off from members.
     package func cutsOffInstance(_ fault: Fault) -> Bool {
@@ -34,7 +39,7 @@ extension Experiment {
     /// Applies the command line's program, and refuses an experiment that does not fit its programs.
     mutating func adaptToPrograms(_ options: RunPlan.Options) throws {
         if !options.program.isEmpty || options.instances != nil || options.wait != nil
-            || options.ready != nil
+            || options.ready != nil || options.isService
         {
             let index =
                 self.programs.firstIndex { $0.service.name == Program.defaultName }
@@ -42,7 +47,7 @@ extension Experiment {
             if index == self.programs.count, index > 0, options.program.isEmpty {
                 throw UnfitExperiment(
                     description:
-                        "--instances, --ready and --wait apply to the program app; set those of the others in the file"
+                        "--instances, --ready, --service and --wait apply to the program app; set those of the others in the file"
                 )
             }
             if index == self.programs.count { self.programs.append(Program()) }
@@ -52,11 +57,17 @@ extension Experiment {
             }
             if let count = options.instances { self.programs[index].count = count }
             if let text = options.ready { self.programs[index].service.readiness.output = text }
-            if let wait = options.wait { self.programs[index].wait = wait }
+            if options.wait != nil || options.isService {
+                (self.programs[index].wait, self.programs[index].isService) = (
+                    options.wait, options.isService
+                )
+            }
         }
+        self.election = options.election ?? self.election
         let needsProgram =
             self.expectations.exclusive || self.expectations.exitStatus != nil
-            || self.expectations.convergesWithin != nil
+            || self.expectations.convergesWithin != nil || self.expectations.takeoverWithin != nil
+            || self.election != nil || self.outlastsLeases
             || self.steps.flatMap(\.fault.targets).contains(where: \.needsProgram)
             || self.nemesis?.targets?.contains { $0?.needsProgram == true } == true
         if self.programs.isEmpty
@@ -85,5 +96,8 @@ extension Experiment {
         }
         _ = try self.shareStore("beside a program")
         self.expectations.exitStatus = self.expectations.exitStatus ?? 0
+        // A test suite cannot have a restart policy.
+        self.expectations.serviceInstances = self.programs
+            .filter { $0.isService || $0.service.restart != .no }.flatMap(\.names)
     }
 }

@@ -32,6 +32,12 @@ extension Experiment {
                     "the workload \"\(self.workload.kind.rawValue)\" needs a cluster file with a system"
             )
         }
+        if self.election != nil {
+            throw UnfitExperiment(
+                description:
+                    "the lab can watch an election only in etcd or ternd; on a system, let the program print \"tern: claim\" and \"tern: act\""
+            )
+        }
         if self.hasWorkload, system.client.command.isEmpty {
             throw UnfitExperiment(
                 description:

@@ -54,6 +54,10 @@ package final class RunPlan: Sendable {
         package var wait: Int64?
         /// The text in the program's output for which the faults wait.
         package var ready: String?
+        /// Whether the program is meant to run until the lab stops it.
+        package var isService = false
+        /// The key or prefix of the program's election, which overrides the experiment's.
+        package var election: String?
         /// Whether a set checks the percentiles instead of this run.
         package var dropsPercentiles = false
         /// Whether the runs of a set may inject faults into an installed cluster.
@@ -331,6 +335,8 @@ extension RunPlan.Options {
         if let instances = self.instances { words += ["--instances", "\(instances)"] }
         if let ready = self.ready { words += ["--ready", ready] }
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
+        if self.isService { words.append("--service") }
+        if let election = self.election { words += ["--election", election] }
         return words
     }
 

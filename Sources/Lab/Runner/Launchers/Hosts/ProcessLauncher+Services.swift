@@ -68,24 +68,28 @@ extension ProcessLauncher {
         guard let readiness = managed.readiness else { return nil }
         let (name, forwardsLines) = (managed.service.member, managed.forwardsLines)
         let announcement = managed.announcement
+        let followsReport = Atomic(false)
         return try ServiceOutput(log: managed.log, awaiting: readiness.output) { line in
             if let text = announcement, line.contains(text) {
                 return self.broadcast.send(
                     MemberEvent(.status, member: name, pid: nil, detail: line)
                 )
             }
-            guard forwardsLines, self.admit(line) else { return }
+            let isReport = forwardsLines && self.admit(line)
+            // An empty line may be the line feed of a report that was joined to other output.
+            let wasReport = followsReport.exchange(isReport, ordering: .relaxed)
+            guard isReport || wasReport && line.isEmpty else { return }
             self.broadcast.send(MemberEvent(.status, member: name, pid: nil, detail: line))
         }
     }
 
-    /// Counts a line for the lab; false for any other line, and for one beyond the limits.
+    /// Counts a line that may be for the lab; false for any other line, and for one beyond the limits.
     ///
     /// One line past a limit tells the run that the rest is missing.
     private nonisolated func admit(_ line: String) -> Bool {
+        guard line.lowercased().contains("tern:") else { return false }
         let words = line.split(maxSplits: 2) { $0.isWhitespace || $0 == "\u{FEFF}" }
-        guard words.count >= 2, words[0].lowercased() == "tern:" else { return false }
-        if words[1].lowercased() == "note" {
+        if words.prefix(2).map({ $0.lowercased() }) == ["tern:", "note"] {
             let earlier = self.notes.add(1, ordering: .relaxed).oldValue
             guard earlier <= Self.notesMax else { return false }
         }

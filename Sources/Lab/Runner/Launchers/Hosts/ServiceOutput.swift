@@ -8,7 +8,8 @@ final class ServiceOutput: Sendable {
 
     /// The descriptor for the process, which the caller closes.
     let input: Int32
-    private let partial = Mutex<[UInt8]>([])
+    /// The start of the current line, and the last byte.
+    private let partial = Mutex<(line: [UInt8], last: UInt8)>(([], 0))
     private let hasEnded = Atomic(false)
     private let hasMatched = Atomic(false)
 
@@ -21,7 +22,8 @@ final class ServiceOutput: Sendable {
         self.input = pipe.write
         Poller.shared.watch(pipe.read) { descriptor in
             let bytes = Files.readSome(descriptor)
-            for line in self.lines(endedBy: bytes.isEmpty ? [10] : bytes) {
+            for line in self.lines(endedBy: bytes.isEmpty ? [10] : bytes)
+            where !bytes.isEmpty || !line.isEmpty {
                 handle(line)
                 if let text, !self.hasAwaitedText, line.contains(text) {
                     self.hasMatched.store(true, ordering: .relaxed)
@@ -40,11 +42,13 @@ final class ServiceOutput: Sendable {
         self.partial.withLock { partial in
             var lines: [String] = []
             for byte in bytes {
+                defer { partial.last = byte }
+                if byte == 10, partial.last == 13 { continue }
                 if byte == 10 || byte == 13 {
-                    lines.append(String(decoding: partial, as: UTF8.self))
-                    partial.removeAll(keepingCapacity: true)
-                } else if partial.count < Self.lineBytesMax {
-                    partial.append(byte)
+                    lines.append(String(decoding: partial.line, as: UTF8.self))
+                    partial.line.removeAll(keepingCapacity: true)
+                } else if partial.line.count < Self.lineBytesMax {
+                    partial.line.append(byte)
                 }
             }
             return lines

@@ -1,4 +1,5 @@
 import Checkers
+import Faults
 import Histories
 import LabEvents
 import TerminalText
@@ -10,6 +11,7 @@ extension TimelineDrawing {
     mutating func instances() {
         let program = self.report.judgement.course.program
         guard !program.instances.isEmpty else { return }
+        self.holders()
         let limit = Self.spanLimit * 4 / program.instances.count
         for instance in program.instances {
             let events = self.shown(program.events.filter { $0.instance == instance })
@@ -18,7 +20,9 @@ extension TimelineDrawing {
             self.periods(changes.prefix(limit), isComplete: changes.count <= limit)
             self.noteOmission(changes.count, limit, "events of \(instance)", "history.jsonl")
             let top = Figures.coordinate(self.canvas.y + 16)
-            let ticks = events.filter(\.isFrequent).map { Figures.fixed(self.x($0.time), 1) }
+            let ticks = events.filter { $0.kind == .act || $0.kind == .value }.map {
+                Figures.fixed(self.x($0.time), 1)
+            }
             self.canvas.path(ticks.distinct.map { "M\($0) \(top)v5" }.joined(), style: "request")
             for note in changes.prefix(limit) where note.kind == .note {
                 self.mark(note, style: "paused")
@@ -32,6 +36,48 @@ extension TimelineDrawing {
         self.notes.append(
             "In the lane of an instance, a grey line is its process, a box a claim, a tick an action or a value, and an"
                 + " orange mark a note. Pink marks are the witness."
+        )
+    }
+
+    /// A lane with the holders of the watched election, and with the times without a working holder.
+    private mutating func holders() {
+        let holders = self.report.judgement.course.program.holders
+        guard holders.isObserved else { return }
+        self.canvas.name("holder", y: self.canvas.y + 13)
+        let tenures = (holders.election?.tenures ?? []).filter { self.shows($0.time.upperBound) }
+        for tenure in tenures.prefix(Self.spanLimit) {
+            let span = self.span(tenure.time)
+            let title = "\(tenure.instance) holds the key"
+            self.canvas.box(
+                span,
+                y: self.canvas.y + 1,
+                height: 14,
+                style: "operation",
+                title: title
+            )
+            self.canvas.text(
+                tenure.instance,
+                short: "",
+                over: span,
+                y: self.canvas.y + 12,
+                style: "ink",
+                placement: .inside
+            )
+        }
+        self.noteOmission(tenures.count, Self.spanLimit, "holders", "history.jsonl")
+        let takeovers = holders.takeovers.filter { self.shows($0.time.upperBound) }
+        for takeover in takeovers.prefix(Self.spanLimit) {
+            self.canvas.box(
+                self.span(takeover.time),
+                y: self.canvas.y + 1,
+                height: 14,
+                style: "none",
+                title: "no working holder after \(takeover.fault.title)"
+            )
+        }
+        self.canvas.y += 26
+        self.notes.append(
+            "In the lane of the holder, pink is the time from a fault until a takeover."
         )
     }
 

@@ -31,18 +31,18 @@ struct EventTable {
 
     var section: Section? {
         let assessment = self.report.assessment
-        let hasTakeovers = assessment.events.contains { $0.takeover != nil }
+        let hasTakeovers = self.report.clusterOutages.count < self.report.outages.count
         let legend = self.clusterLegend + (hasTakeovers ? [Self.takeoverLegend] : [])
         let longest = self.longestOutage
         let hasClusterFaults = !self.report.clusterOutages.isEmpty
         let rows = self.report.outages.map { row -> [Cell] in
-            let takeover = assessment.events[row.fault].takeover
+            let takeover = self.report.takeoverText(of: self.fault(row))
             var cells = [Cell("\(self.report.number(of: self.fault(row)))", .num), self.name(row)]
             if hasClusterFaults {
                 let figures = self.figures(row, longestOutage: longest)
                 cells += takeover == nil ? figures : figures.map { _ in Cell("-") }
             }
-            if hasTakeovers { cells.append(Cell(takeover?.text ?? "-")) }
+            if hasTakeovers { cells.append(Cell(takeover ?? "-")) }
             return cells + [self.notes(row)]
         }
         var table = Table(
@@ -68,11 +68,7 @@ struct EventTable {
         return section
     }
 
-    private static let takeoverLegend = (
-        name: "Takeover",
-        meaning:
-            "The time from the fault on the holder of a resource to the first action of another instance."
-    )
+    private static let takeoverLegend = (name: "Takeover", meaning: RunReport.takeoverMeaning)
 
     /// The columns of `figures`; empty if all faults hit the user's program.
     private var clusterLegend: [(name: String, meaning: String)] {
@@ -221,7 +217,7 @@ struct EventTable {
     private func notes(_ row: FaultOutage) -> Cell {
         let event = self.report.assessment.events[row.fault]
         let details = EventDetails(row, in: self.report)
-        guard event.takeover == nil else {
+        guard self.report.takeoverText(of: self.fault(row)) == nil else {
             var cell = Cell("", .mid)
             cell.details = details.request
             return cell
@@ -269,16 +265,5 @@ struct EventTable {
             median / 5 >= self.report.latency.median
         else { return nil }
         return "writes took \(SpanText.rounded(median))"
-    }
-}
-
-extension Takeover {
-    var text: String {
-        switch self {
-        case .notNeeded: "no holder was hit"
-        case .shared: "overlaps another fault"
-        case .missing: "no other instance took over"
-        case .by(let instance, let time): "\(instance) took over after \(SpanText.rounded(time))"
-        }
     }
 }

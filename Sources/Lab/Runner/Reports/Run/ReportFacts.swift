@@ -84,16 +84,18 @@ enum ReportFacts {
     private static func programFigures(of report: RunReport) -> [Fact] {
         let course = report.judgement.course
         guard course.history.program != nil else { return [] }
-        var takeovers: [Int64] = []
-        for case .by(_, let time)? in report.assessment.events.map(\.takeover) {
-            takeovers.append(time)
-        }
+        let takeover =
+            course.program.takeovers.isEmpty ? nil : course.program.takeovers.map(\.bounds).maximum
         let convergence = report.expectations.first {
             $0.name == .convergesWithin && $0.isApplicable
         }
         return [
-            takeovers.max().map {
-                Fact(name: "longest takeover", value: SpanText.rounded($0), note: "of the program")
+            takeover.map {
+                Fact(
+                    name: "longest takeover",
+                    value: report.takeoverResolution.text(of: $0),
+                    note: "of the program"
+                )
             },
             course.program.longestGap.map {
                 Fact(

@@ -129,23 +129,6 @@ extension RunReport {
         )
     }
 
-    var takeovers: Section? {
-        Section(
-            "takeovers",
-            "Faults on the program",
-            lead:
-                "A takeover lasts from the fault on the holder of a resource to the first action of another instance.",
-            .table(
-                Table(
-                    ["Fault on the program", "Takeover"],
-                    texts: zip(self.faults, self.assessment.events).compactMap { fault, event in
-                        event.takeover.map { [fault.withProblem(fault.title), $0.text] }
-                    }
-                )
-            )
-        )
-    }
-
     var components: Section? {
         Section(
             "components",

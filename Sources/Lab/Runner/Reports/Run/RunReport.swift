@@ -138,7 +138,7 @@ extension RunReport {
     }
     /// The rows of `outages` without the faults on the user's program.
     package var clusterOutages: [FaultOutage] {
-        self.outages.filter { self.assessment.events[$0.fault].takeover == nil }
+        self.outages.filter { self.takeoverText(of: self.faults[$0.fault]) == nil }
     }
 
     func number(of fault: FaultRecord) -> Int { self.faultNumbers[fault.id] ?? fault.id }

@@ -114,6 +114,8 @@ package struct RunSample: Sendable, Codable {
     package var isDamagedByDesign: Bool?
     /// In a search, the required texts that its members did not log; nil if none are required.
     package var unloggedTexts: [String]?
+    /// In a search, whether two instances acted on one resource; nil unless exclusivity was checked.
+    package var hasSecondHolder: Bool?
     package var reproduce = ""
     package var experiment = ""
     package var cluster = ""

@@ -24,6 +24,7 @@ struct SearchReport: SetResult {
         let isDecided =
             self.set.isComplete && runs.count { $0.verdict == .inconclusive } * 10 <= runs.count
         return isDecided && self.findings.isEmpty && self.unloggedTexts.isEmpty
+            && !self.lacksSecondHolder
             ? .holds : .inconclusive
     }
 
@@ -31,6 +32,10 @@ struct SearchReport: SetResult {
     private var unloggedTexts: [String] {
         let lists = self.set.runs.compactMap(\.unloggedTexts)
         return lists.first?.filter { text in lists.allSatisfy { $0.contains(text) } } ?? []
+    }
+
+    private var lacksSecondHolder: Bool {
+        Set(self.set.runs.compactMap(\.hasSecondHolder)) == [false]
     }
 
     var reasons: [String] {
@@ -70,6 +75,9 @@ struct SearchReport: SetResult {
             sentences.append("This is shard \(shard) only.")
         }
         sentences += self.unloggedTexts.map { "No run logged \"\($0.escapingControls)\"." }
+        if self.lacksSecondHolder {
+            sentences.append("No run had a second holder, so exclusivity was not tested.")
+        }
         if self.set.planned > self.set.runs.count { sentences.append("It is unfinished.") }
         return sentences.compactMap(\.self)
     }

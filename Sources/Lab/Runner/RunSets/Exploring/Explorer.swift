@@ -259,7 +259,7 @@ package struct Explorer: Sendable {
         let judgement =
             sample.directory == nil ? nil : try? RunFiles(path: child.path).report().judgement
         judgement.map(self.jobs.note)
-        if let judgement { Self.setAsideRequiredLogs(of: judgement, in: &sample) }
+        if let judgement { Self.setAsideSharedEvidence(of: judgement, in: &sample) }
         let symptoms = Symptom.all(in: judgement, sample).filter { !$0.mayFollow }
         if symptoms.isEmpty, sample.verdict != .holds, judgement?.course.damageByDesign != nil {
             sample.isDamagedByDesign = true
@@ -276,18 +276,26 @@ package struct Explorer: Sendable {
         )
     }
 
-    /// A search needs a required text in only one of its runs, so the others are judged without it.
-    private static func setAsideRequiredLogs(of judgement: Judgement, in sample: inout RunSample) {
+    /// A search needs a required text or a second holder in only one run, so the others are judged without them.
+    private static func setAsideSharedEvidence(of judgement: Judgement, in sample: inout RunSample)
+    {
         let history = judgement.course.history
-        guard var expectations = Expectations.recorded(in: history)?.expectations,
-            !expectations.requiredLogs.isEmpty
-        else { return }
-        let unlogged = history.unlogged(among: expectations.requiredLogs)
-        sample.unloggedTexts = unlogged.map(\.text)
-        guard sample.verdict == .inconclusive, sample.isOverdue != true, !unlogged.isEmpty else {
-            return
+        guard let recorded = Expectations.recorded(in: history)?.expectations else { return }
+        var expectations = recorded
+        if !recorded.requiredLogs.isEmpty {
+            let unlogged = history.unlogged(among: recorded.requiredLogs)
+            sample.unloggedTexts = unlogged.map(\.text)
+            if !unlogged.isEmpty { expectations.requiredLogs = [] }
         }
-        expectations.requiredLogs = []
+        if recorded.exclusive {
+            let check = judgement.course.exclusivity
+            if check.lacksOnlySecondHolder { expectations.exclusive = false }
+            if check.lacksOnlySecondHolder || check.hasSecondHolder {
+                sample.hasSecondHolder = check.hasSecondHolder
+            }
+        }
+        guard sample.verdict == .inconclusive, sample.isOverdue != true, expectations != recorded
+        else { return }
         let lenient = Judgement(of: history, held: expectations)
         (sample.verdict, sample.sentence) = (lenient.status, lenient.sentence)
     }

@@ -15,6 +15,10 @@ extension RunPlan.Options {
         for program in experiment.programs {
             limit += program.service.readiness.timeout + .nanoseconds(program.wait ?? 0)
         }
+        if !experiment.programs.isEmpty {
+            // Each step, and the end of the run, may wait for a lease and for a holder.
+            limit += Duration.seconds(150) * (experiment.steps.count + 1)
+        }
         return min(limit, .seconds(86_400)).nanoseconds
     }
 }

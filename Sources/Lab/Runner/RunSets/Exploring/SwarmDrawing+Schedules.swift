@@ -59,7 +59,7 @@ extension SwarmDrawing {
         let steps = self.serviceSteps(of: all, subject, overlaps: !experiment.isSequential)
         if experiment.isSequential {
             experiment.steps = Self.inSequence(
-                steps,
+                steps.map { Self.outlastingLease($0, subject) },
                 from: Self.serviceRest,
                 pause: Self.serviceRest
             )
@@ -75,6 +75,19 @@ extension SwarmDrawing {
         return experiment
     }
 
+    /// A long fault on the holder outlasts its lease if one of the user's own faults does.
+    private static func outlastingLease(
+        _ step: ScheduledFault,
+        _ subject: Subject
+    ) -> ScheduledFault {
+        guard subject.original.outlastsLeases, step.duration == subject.faultLength,
+            step.fault.targets.contains(.holder)
+        else { return step }
+        var step = step
+        (step.duration, step.outlastsLease) = (ScheduledFault.leaseTimeMin, true)
+        return step
+    }
+
     private static func subject(of experiment: Experiment, on cluster: ResolvedCluster) -> Subject {
         let failover =
             cluster.promises?.faultLength ?? max(cluster.electionTimeout * 5, Duration.seconds(2))
@@ -85,7 +98,7 @@ extension SwarmDrawing {
             cluster: cluster,
             capabilities: cluster.capabilities(.planned, instances: instances),
             faultLength: written.compactMap(\.self).reduce(failover.nanoseconds, max),
-            programTargets: experiment.expectations.exclusive
+            programTargets: experiment.expectations.exclusive || experiment.election != nil
                 ? [.holder] : instances.map(Target.member),
             original: experiment
         )

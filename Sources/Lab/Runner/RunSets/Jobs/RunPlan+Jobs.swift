@@ -43,6 +43,7 @@ extension Experiment {
         let expected = self.expectations
         return expected.limitsAvailability
             || expected.leaderOverlap != nil || expected.convergesWithin != nil
+            || expected.takeoverWithin != nil
             || self.programs.contains { $0.wait != nil } || self.disturbance == .assessment
     }
 }

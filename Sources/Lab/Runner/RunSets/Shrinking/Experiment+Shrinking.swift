@@ -108,7 +108,10 @@ extension Experiment {
     private var withShorterFaults: [Experiment] {
         self.steps.prefix(64).enumerated().compactMap { index, step in
             guard let duration = step.duration, duration >= 2 * Self.margin else { return nil }
-            return self.changed { $0.steps[index].duration = duration / 2_000_000 * 1_000_000 }
+            return self.changed {
+                $0.steps[index].duration = duration / 2_000_000 * 1_000_000
+                $0.steps[index].outlastsLease = nil
+            }
         }
     }
 }

@@ -41,12 +41,17 @@ struct RunPhases: Sendable {
         let canary = await CanaryClient(session, on: self.target)
         try await RunSession.doing {
             if let access = self.supervision?.roster.access { try await users.add(to: access) }
+            let election = self.supervision.flatMap(ElectionWatch.init)
+            let watching = Task { await election?.run() }
+            defer { watching.cancel() }
+            let holders = self.supervision.map(HolderWaits.init)
             try await self.programs?.start()
+            if let election { try await holders?.awaitFirstHolder(seenBy: election) }
             try await self.supervision?.measureRoundTrips()
             try await self.startBackups()
             let sampling = Task { await self.supervision.map(ResourceSampler.init)?.run() }
             defer { sampling.cancel() }
-            let timing = Task { await self.measureDelaysWithoutWorkload() }
+            let timing = Task { await self.measureDelays() }
             defer { timing.cancel() }
             let keys = self.supervision.flatMap(ProgramKeys.init)
             let changes = Task { await keys?.run() }
@@ -61,7 +66,11 @@ struct RunPhases: Sendable {
                 try await session.work(load, canary, schedule)
             }
             membership.cancel()
-            try await self.close(canary) { await keys?.finish() }
+            try await self.close(canary) {
+                await holders?.awaitFinalHolder()
+                await election?.finish()
+                await keys?.finish()
+            }
             await (membership.value ?? self.memberListCheck)?.finish()
             await self.recordDelays()
             if let supervision = self.supervision {
@@ -83,15 +92,17 @@ struct RunPhases: Sendable {
         }
     }
 
-    /// Uses a timer, because there are no late requests to show that this process is late.
-    private func measureDelaysWithoutWorkload() async {
-        guard !self.session.experiment.hasWorkload else { return }
+    /// Notices that this process is late while no request is due, as when all clients are waiting for answers.
+    ///
+    /// A workload's own requests show the short delays, which matter only to them.
+    private func measureDelays() async {
         let recorder = self.session.recorder
         let interval: Int64 = 50_000_000
+        let least = self.session.experiment.hasWorkload ? LabDelay.lengthMax : 0
         while !Task.isCancelled {
             let due = recorder.clock.now + interval
             try? await Task.sleep(for: .nanoseconds(interval))
-            recorder.noteDelay(of: "the schedule", due: due)
+            if recorder.clock.now - due > least { recorder.noteDelay(of: "the schedule", due: due) }
         }
     }
 

@@ -102,6 +102,7 @@ package final class RunSession: Sendable {
             .clientTimeout: experiment.clientTimeout.map { "\($0)" },
             .program: experiment.programs.isEmpty
                 ? nil : experiment.programs.map(\.text).joined(separator: "; "),
+            .election: experiment.election,
             .dependencies: facts.dependencies.headerValue,
             .apiservers: apiservers.headerValue,
             .lacks: facts.lacks.map(\.rawValue).headerValue, .prefix: facts.prefix,

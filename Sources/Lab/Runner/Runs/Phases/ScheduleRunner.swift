@@ -23,6 +23,7 @@ final class ScheduleRunner: Sendable {
     private let healer: FaultHealer
     private let supervision: RunSupervision
     private let interimReads: InterimReads
+    private let holders: HolderWaits
 
     /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
     /// nanoseconds.
@@ -44,6 +45,7 @@ final class ScheduleRunner: Sendable {
         self.client = supervision.client
         self.healer = FaultHealer(supervision)
         self.interimReads = InterimReads(supervision, target: target)
+        self.holders = HolderWaits(supervision)
         self.events = supervision.events
         self.roster = supervision.roster
     }
@@ -156,9 +158,12 @@ final class ScheduleRunner: Sendable {
         for (index, step) in self.schedule.steps.enumerated() {
             guard await self.waits(until: start + overrun + step.at) else { return }
             await self.interimReads.read(before: step.fault)
+            var isTakenOver = true
             if let record = await self.inject(index) {
                 self.noteDelay(of: record, plannedAt: start + overrun + step.at)
-                if let duration = step.duration {
+                if step.outlastsLease == true {
+                    isTakenOver = await self.outlastLease(with: record)
+                } else if let duration = step.duration {
                     await self.awaitEnd(of: record, after: duration, start: start)
                 }
             }
@@ -168,15 +173,13 @@ final class ScheduleRunner: Sendable {
                         .noRecovery,
                         "The lab saw no recovery from \"\(step.fault)\"."
                     )
-                    for later in self.schedule.steps.dropFirst(index + 1) {
-                        self.recorder.record(
-                            UnsupportedEvent(
-                                step: "\(later.fault)",
-                                reason: "the lab saw no recovery from an earlier step"
-                            )
-                        )
-                    }
+                    self.leaveOutSteps(after: index)
                 }
+                return
+            }
+            guard isTakenOver, await self.holders.awaitTakeovers() else {
+                // The verdict's own check says what is missing.
+                if !self.board.endsEarly, !Task.isCancelled { self.leaveOutSteps(after: index) }
                 return
             }
             if step.fault.runsToCompletion || step.duration != nil {
@@ -186,6 +189,30 @@ final class ScheduleRunner: Sendable {
             self.board.note(overrun: overrun)
         }
         _ = await self.waits(until: start + overrun + self.session.experiment.duration)
+    }
+
+    private func leaveOutSteps(after index: Int) {
+        for later in self.schedule.steps.dropFirst(index + 1) {
+            self.recorder.record(
+                UnsupportedEvent(
+                    step: "\(later.fault)",
+                    reason: "the lab saw no recovery from an earlier step"
+                )
+            )
+        }
+    }
+
+    /// Heals a fault when the holder's lease has expired; false if no instance has taken over by then.
+    private func outlastLease(with record: FaultRecord) async -> Bool {
+        let isTakenOver = await self.holders.outlastLease(
+            since: record.start - self.recorder.clock.origin
+        )
+        guard !Task.isCancelled else { return isTakenOver }
+        // The final heal reports a fault that cannot be undone.
+        if case .faults(let healed)? = try? await self.client.send(.heal(id: record.id)) {
+            for record in healed { await self.events.take(record) }
+        }
+        return isTakenOver
     }
 
     /// Waits until every voter and apiserver serves linearizable reads, unless a fault without a duration is in force.
@@ -305,6 +332,12 @@ final class ScheduleRunner: Sendable {
         if !files.isEmpty { self.recorder.record(MappedFilesEvent(files: files)) }
     }
 
+    /// The instance that `@holder` stands for.
+    private func holder() async throws -> String? {
+        self.session.experiment.election == nil
+            ? await self.events.services.awaitHolder() : try await self.holders.electedInstance()
+    }
+
     /// Does a fault; nil when it could not be done.
     private func inject(_ index: Int, trigger: String? = nil) async -> FaultRecord? {
         let step = self.schedule.steps[index]
@@ -331,11 +364,11 @@ final class ScheduleRunner: Sendable {
             }
             let request = ControlRequest.inject(
                 fault: fault,
-                forMilliseconds: step.duration.map { Int($0 / 1_000_000) },
+                forMilliseconds: step.outlastsLease == true
+                    ? nil : step.duration.map { Int($0 / 1_000_000) },
                 seed: step.seed ?? 0,
                 since: since,
-                holder: fault.targets.contains(.holder)
-                    ? await self.events.services.awaitHolder() : nil,
+                holder: fault.targets.contains(.holder) ? try await self.holder() : nil,
                 origin: step.origin
             )
             self.board.note(injection: fault, ofStep: index)

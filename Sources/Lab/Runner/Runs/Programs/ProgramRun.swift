@@ -31,7 +31,8 @@ struct ProgramRun: Sendable {
         environment["TERN_SHARED_DIR"] = shared
         environment["TERN_DURATION"] =
             "\((self.session.experiment.duration - 1) / 1_000_000_000 + 1)"
-        environment["PYTHONUNBUFFERED"] = "1"
+        // With it, Python's print writes a line in pieces, between which another thread may write.
+        environment["PYTHONUNBUFFERED"] = nil
         let cutOff = self.session.script.schedule.steps.filter { $0.fault.link != nil }.flatMap(
             \.fault.targets
         )
@@ -49,7 +50,12 @@ struct ProgramRun: Sendable {
                 )
             }
             try await self.client.send(
-                .launch(instances: instances, environment: environment, canBeCutOff: canBeCutOff)
+                .launch(
+                    instances: instances,
+                    environment: environment,
+                    canBeCutOff: canBeCutOff,
+                    hasElection: self.session.experiment.election != nil
+                )
             )
         }
     }

@@ -1,13 +1,15 @@
-import Experiments
-import Histories
-import LabEvents
-import Launchers
 import ClusterModel
 import Clusters
+import Experiments
+import Faults
+import Histories
+import LabEvents
 import LabPlatform
+import Launchers
 import Platform
 import Synchronization
 import TerminalText
+import Timelines
 import Verdicts
 
 /// Records the events of a run's services, and tracks the claims of its programs.
@@ -18,6 +20,13 @@ final class ServiceJournal: Sendable {
         /// The latest claim of each instance, unless it was released; the newest is last.
         var claims: [ProgramEvent] = []
         var hasMissedHolder = false
+        var hasMissedTakeover = false
+        /// The events from which `holders` follows, with at most ten actions a second for each resource.
+        var holderLines: [ProgramEvent] = []
+        var lastActions: [String: ProgramEvent] = [:]
+        var holderChanges: [HolderEvent] = []
+        /// The instances that have exited by themselves, and get no restart.
+        var exited: Set<String> = []
         var keys = ProgramKeyState()
         var crashed: Set<String> = []
         /// The instances that have started, and whether each has ended since.
@@ -26,6 +35,23 @@ final class ServiceJournal: Sendable {
         var signals: [String: Int32] = [:]
         /// Exits without a signal from the lab, until it is known whether a restart follows.
         var exits: [String: MemberEvent] = [:]
+
+        mutating func noteForHolders(_ event: ProgramEvent) {
+            if event.kind == .act {
+                if let last = self.lastActions[event.text], last.instance == event.instance,
+                    event.time - last.time < Tenure.resolution
+                {
+                    return
+                }
+                self.lastActions[event.text] = event
+            }
+            guard event.endsProcess || [.started, .claim, .act, .release].contains(event.kind)
+            else { return }
+            self.holderLines.insert(
+                event,
+                at: self.holderLines.countInFront { $0.time <= event.time }
+            )
+        }
     }
 
     private let session: RunSession
@@ -47,6 +73,37 @@ final class ServiceJournal: Sendable {
         self.session.recorder.record(event, at: time)
         self.state.withLock { $0.keys.take(event, at: time) }
     }
+
+    func record(_ event: HolderEvent) {
+        guard self.state.withLock({ $0.holderChanges.count }) < Service.linesMax else {
+            return self.session.recorder.doubt(
+                .incompleteHistory,
+                "The election changed more than \(Figures.count(Service.linesMax)) times, and the rest was not checked."
+            )
+        }
+        self.session.recorder.record(event, at: event.time)
+        self.state.withLock { $0.holderChanges.append(event) }
+    }
+
+    /// The holders and the takeovers up to now.
+    var holders: ProgramHolders {
+        let clock = self.session.recorder.clock
+        let (lines, changes) = self.state.withLock { ($0.holderLines, $0.holderChanges) }
+        return ProgramHolders(
+            lines,
+            election: self.session.experiment.election,
+            changes: changes,
+            faults: self.session.board.snapshot.faults.map { $0.counted(from: clock.origin) },
+            until: clock.now
+        )
+    }
+
+    /// Whether the lab has waited for a takeover in vain, after which it does not wait again.
+    var hasMissedTakeover: Bool { self.state.withLock { $0.hasMissedTakeover } }
+
+    func noteMissedTakeover() { self.state.withLock { $0.hasMissedTakeover = true } }
+
+    var haveAllExited: Bool { self.state.withLock { $0.exited.count == self.instances.count } }
 
     /// Whether the end of an instance is on record.
     func hasEnded(_ name: String) -> Bool { self.state.withLock { $0.hasEnded[name] ?? false } }
@@ -93,6 +150,7 @@ final class ServiceJournal: Sendable {
     }
 
     private func take(line event: MemberEvent) {
+        guard event.detail != "" else { return self.record(.emptyLine, event) }
         let count = self.state.withLock { state in
             state.lines += 1
             return state.lines
@@ -162,6 +220,9 @@ final class ServiceJournal: Sendable {
         self.session.recorder.record(event, at: event.time)
         self.state.withLock { state in
             state.keys.take(event)
+            state.noteForHolders(event)
+            if event.kind == .exited { state.exited.insert(name) }
+            if event.kind == .started { state.exited.remove(name) }
             state.claims.removeAll {
                 $0.instance == name
                     && (event.endsProcess || event.kind == .claim
@@ -188,5 +249,17 @@ final class ServiceJournal: Sendable {
         self.record(
             ProgramEvent(.overdue, of: name, at: self.session.recorder.clock.now, text: time)
         )
+    }
+}
+
+extension FaultRecord {
+    /// The same record with its times on the clock of a run.
+    fileprivate func counted(from origin: Int64) -> FaultRecord {
+        var record = self
+        record.requestedStart -= origin
+        for time in [\FaultRecord.requestedEnd, \.effectiveStart, \.effectiveEnd] {
+            record[keyPath: time]? -= origin
+        }
+        return record
     }
 }

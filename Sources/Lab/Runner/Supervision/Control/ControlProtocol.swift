@@ -32,7 +32,14 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     /// Every fault so far; answered by `faults`.
     case faults
     /// Start the instances of a program; answered by `done` when they are ready.
-    case launch(instances: [Service], environment: [String: String], canBeCutOff: Bool)
+    case launch(
+        instances: [Service],
+        environment: [String: String],
+        canBeCutOff: Bool,
+        hasElection: Bool
+    )
+    /// The instance that wrote a key since a monotonic time; answered by `members`, which is empty if that is unknown.
+    case writer(lease: Int64, revision: Int64, since: Int64)
     /// How late the lab itself was so far; answered by `delays`.
     case delays
     /// The files that each member's last power loss did not test, such as mapped ones; answered by `files`.

@@ -53,7 +53,8 @@ extension Supervisor {
     func launch(
         _ instances: [Service],
         environment: [String: String],
-        canBeCutOff: Bool
+        canBeCutOff: Bool,
+        hasElection: Bool
     ) async throws {
         let usesProxies = await self.roster.cluster.proxiesInstances
         let network = canBeCutOff && !usesProxies ? await self.roster.network : nil
@@ -61,8 +62,9 @@ extension Supervisor {
             var environment = environment
             environment["TERN_INSTANCE"] = instance.name
             let proxies =
-                canBeCutOff && usesProxies
-                ? try await InstanceLinks(self.roster.clients.access) : nil
+                (canBeCutOff || hasElection) && usesProxies
+                ? try await InstanceLinks(self.roster.clients.access, readsResponses: hasElection)
+                : nil
             if let proxies {
                 environment[LabState.variable(for: "endpoints")] = await proxies.endpoints()
             }
@@ -87,9 +89,10 @@ extension Supervisor {
             )
             guard await !launcher.wasReady(service.name) else { continue }
             let exit = try await launcher.snapshot(of: service.name).lastExit
+            let hint = service.readiness.output == nil ? "" : ", or has not flushed its output"
             let problem =
                 exit.map { "terminated with \($0) before it was ready" }
-                ?? "was not ready within \(SpanText.whole(service.readiness.timeout))"
+                ?? "was not ready within \(SpanText.whole(service.readiness.timeout))\(hint)"
             let log = try await launcher.logPath(of: service.name)
             let words = try await self.roster.cluster.quotable(LastWords.spoken(logAt: log))
             let quote = words.isEmpty ? "" : ": \(words)"

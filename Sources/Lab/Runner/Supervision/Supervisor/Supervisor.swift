@@ -312,8 +312,16 @@ extension Supervisor {
             return .faults(try await self.heal(id))
         case .faults:
             return .faults(await self.faults.records)
-        case .launch(let instances, let environment, let canBeCutOff):
-            try await self.launch(instances, environment: environment, canBeCutOff: canBeCutOff)
+        case .launch(let instances, let environment, let canBeCutOff, let hasElection):
+            try await self.launch(
+                instances,
+                environment: environment,
+                canBeCutOff: canBeCutOff,
+                hasElection: hasElection
+            )
+        case .writer(let lease, let revision, let since):
+            let writer = await self.faults.writer(lease: lease, revision: revision, since: since)
+            return .members(writer.map { [$0] } ?? [])
         case .delays:
             let apiDelays = await self.faults.apiserverLinks?.delays ?? []
             return .delays(

@@ -29,6 +29,17 @@ struct ProgramOptions: ParsableArguments {
     )
     var ready: String?
 
+    @Flag(help: "Declare that the program runs until the lab stops it, unlike a test suite.")
+    var service = false
+
+    @Option(
+        help: ArgumentHelp(
+            "Key or prefix of the program's election or lock in etcd, which the lab watches.",
+            valueName: "key"
+        )
+    )
+    var election: String?
+
     @Argument(
         parsing: .postTerminator,
         help: "Program to run during the faults, with its arguments."
@@ -37,16 +48,22 @@ struct ProgramOptions: ParsableArguments {
 
     var isGiven: Bool {
         !self.command.isEmpty || self.instances != nil || self.wait != nil || self.ready != nil
+            || self.service || self.election != nil
     }
 
     func apply(to options: inout RunPlan.Options) {
         options.program = self.command
         options.instances = self.instances
         (options.wait, options.ready) = (self.wait, self.ready)
+        (options.isService, options.election) = (self.service, self.election)
     }
 
     func validate() throws {
         if self.ready?.isEmpty == true { throw ValidationError("--ready needs a text") }
+        if self.election?.isEmpty == true { throw ValidationError("--election needs a key") }
+        if self.service, self.wait != nil {
+            throw ValidationError("a service does not finish; remove --service or --wait")
+        }
         if let count = self.instances, !(1...Program.instancesMax).contains(count) {
             throw ValidationError(
                 "--instances must be from 1 to \(Program.instancesMax), not \(count)"

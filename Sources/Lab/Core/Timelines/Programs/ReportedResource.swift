@@ -1,0 +1,66 @@
+import Faults
+import Histories
+import LabEvents
+
+/// The holders of a resource, by the claims and the actions that a program has printed.
+struct ReportedResource: HolderEvidence {
+    let name: String
+    /// One for each action.
+    private(set) var tenures: [Tenure] = []
+    /// Each time at which the newest claim changed, with its instance; nil if it ended.
+    private var claims: [(time: Int64, instance: String?)] = []
+    /// The times of the program's unreadable lines, ascending.
+    private var unreadable: [Int64] = []
+
+    private init(name: String) { self.name = name }
+
+    /// The resources that have an action, in order of name.
+    static func all(in events: [ProgramEvent]) -> [ReportedResource] {
+        var resources: [String: ReportedResource] = [:]
+        var claimed: [String: Set<String>] = [:]
+        for event in events {
+            let (name, instance, time) = (event.text, event.instance, event.time)
+            if event.kind == .act {
+                let start = (time - Tenure.resolution)...time
+                let tenure = Tenure(instance: instance, time: time..<time + 1, start: start)
+                resources[name, default: Self(name: name)].tenures.append(tenure)
+            } else if event.kind == .claim {
+                resources[name, default: Self(name: name)].claims.append((time, instance))
+                claimed[instance, default: []].insert(name)
+            } else if event.kind == .release {
+                resources[name]?.release(by: instance, at: time)
+            } else if event.endsProcess {
+                for name in claimed.removeValue(forKey: instance) ?? [] {
+                    resources[name]?.release(by: instance, at: time)
+                }
+            }
+        }
+        let unreadable = events.filter { $0.mayHide([.act]) }.map(\.time)
+        return resources.values.filter { !$0.tenures.isEmpty }.sorted { $0.name < $1.name }.map {
+            var resource = $0
+            resource.unreadable = unreadable
+            return resource
+        }
+    }
+
+    private mutating func release(by instance: String, at time: Int64) {
+        if self.claims.last?.instance == instance { self.claims.append((time, nil)) }
+    }
+
+    func holder(hitBy fault: FaultRecord) -> (instance: String, since: ClosedRange<Int64>)? {
+        let earlier = self.claims[..<self.claims.countInFront { $0.time < fault.requestedStart }]
+        guard let (time, claimant) = earlier.last, let claimant, fault.hit.contains(claimant)
+        else { return nil }
+        return (claimant, time...time)
+    }
+
+    func unknown(during time: Range<Int64>) -> [UnknownTime] {
+        let first = self.unreadable[self.unreadable.countInFront { $0 < time.lowerBound }...].first
+        guard let first, first < time.upperBound else { return [] }
+        return [UnknownTime(first..<time.upperBound, .unreadableLine)]
+    }
+}
+
+extension UnknownReason {
+    static let unreadableLine = Self("a line of the program was unreadable", mayHaveServed: true)
+}

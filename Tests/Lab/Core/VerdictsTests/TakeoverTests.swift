@@ -1,0 +1,250 @@
+import Faults
+import Histories
+import LabEvents
+import Testing
+import Timelines
+import Verdicts
+
+/// Runs of two instances, whose times are seconds. The lab stops them at 100 s.
+@Suite struct TakeoverTests {
+    private struct Run {
+        var history = History()
+        var held = Expectations.unspoken
+        private var faults = 0
+
+        init(watches: Bool = true) {
+            self.held.exitStatus = 0
+            if watches { self.history.header = [.init("election", "/leader")] }
+            let members = ["n1", "n2", "n3"]
+            self.history.events =
+                [VotersEvent(members: members).event(at: 0)]
+                + members.map { MemberStateEvent(.ready, of: $0).event(at: 0) }
+            for name in ["app1", "app2"] { self.add(.started, name, at: 0) }
+        }
+
+        static func time(_ seconds: Double) -> Int64 { Int64(seconds * 1e9) }
+
+        mutating func add(_ kind: ProgramEvent.Kind, _ instance: String, at seconds: Double) {
+            let event = ProgramEvent(
+                kind,
+                of: instance,
+                at: 0,
+                text: "x",
+                number: kind == .exited ? 0 : nil
+            )
+            self.history.events.append(event.event(at: Self.time(seconds)))
+        }
+
+        mutating func key(
+            _ state: HolderEvent.State = .held,
+            of instance: String? = nil,
+            at seconds: Double,
+            written: Double? = nil,
+            lease: Double? = 2
+        ) {
+            var event = HolderEvent(state, since: Self.time(seconds - 0.05), at: Self.time(seconds))
+            event.instance = instance
+            event.writtenAt = Self.time(written ?? seconds)
+            event.lease = state == .held ? lease.map(Self.time) : nil
+            #expect(HolderEvent(event.event(at: event.time)) == event)
+            self.history.events.append(event.event(at: event.time))
+        }
+
+        mutating func fault(
+            _ text: String,
+            on names: [String],
+            _ seconds: ClosedRange<Double>
+        ) throws {
+            self.faults += 1
+            var record = FaultRecord(
+                id: self.faults,
+                fault: try Fault(parsing: text),
+                resolved: names,
+                requestedStart: Self.time(seconds.lowerBound),
+                requestedEnd: Self.time(seconds.upperBound)
+            )
+            record.outcome = .effective
+            self.history.events.append(
+                FaultStateEvent(record, origin: 0).event(at: record.requestedStart)
+            )
+            guard text.hasPrefix("kill app") else { return }
+            self.add(.killed, names[0], at: seconds.lowerBound)
+            self.add(.started, names[0], at: seconds.upperBound)
+        }
+
+        func judgement(stopping names: [String] = ["app1", "app2"]) -> Judgement {
+            var history = self.history
+            history.events.append(
+                HolderEvent(.unknown, since: Self.time(99), at: Self.time(99)).event(
+                    at: Self.time(99)
+                )
+            )
+            history.events += names.map {
+                ProgramEvent(.stopped, of: $0, at: 0, number: 143).event(at: Self.time(100))
+            }
+            return Judgement(of: history, held: self.held)
+        }
+
+        func result(_ name: CheckName) throws -> ExpectationResult {
+            try #require(self.judgement().results.first { $0.name == name })
+        }
+    }
+
+    /// app1 is paused from 10 s to 20 s, and app2 is elected at 12 s.
+    private func failover() throws -> Run {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        try run.fault("pause app1", on: ["app1"], 10...20)
+        run.key(.vacant, at: 11.8)
+        run.key(of: "app2", at: 12)
+        return run
+    }
+
+    @Test func `a watched election holds without lines, and exclusivity is not checked`() throws {
+        var run = try self.failover()
+        run.held.exclusive = true
+        #expect(try run.result(.takeovers).status == .holds)
+        #expect(try run.result(.exitStatus).status == .holds)
+        #expect(try !run.result(.exclusive).isApplicable)
+        let bounds = try #require(run.judgement().course.program.takeovers.first?.bounds)
+        #expect(bounds.least == Run.time(1.95) && bounds.most == Run.time(2.1))
+    }
+
+    @Test(arguments: [(1.9, RunStatus.violated), (2, .inconclusive), (2.1, .holds)])
+    func `the bounds of a takeover decide its limit`(limit: Double, status: RunStatus) throws {
+        var run = try self.failover()
+        run.held.takeoverWithin = Run.time(limit)
+        #expect(try run.result(.takeoverWithin).status == status)
+    }
+
+    @Test(arguments: ["pause app1", "kill app1", "isolate app1"])
+    func `a key that names an instance which cannot work is no holder`(fault: String) throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: nil)
+        let links = ["n1", "n2", "n3"].flatMap { ["app1>\($0)", "\($0)>app1"] }
+        try run.fault(fault, on: fault == "isolate app1" ? links : ["app1"], 10...72)
+        let result = try run.result(.takeovers)
+        #expect(result.doubt?.reason == .noRecovery && result.sentence.contains("has no lease"))
+        run.held.takeoverWithin = Run.time(30)
+        #expect(try run.result(.takeoverWithin).status == .violated)
+    }
+
+    @Test func `a holder may lead again after a fault that is shorter than its lease`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: 15)
+        try run.fault("pause app1", on: ["app1"], 10...12)
+        #expect(try run.result(.takeovers).status == .holds)
+        #expect(run.judgement().course.program.holders.takeovers.map(\.successor) == ["app1"])
+    }
+
+    @Test func `the key of a dead process is no holder after the restart`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: 15)
+        try run.fault("kill app1", on: ["app1"], 10...11)
+        run.key(of: "app2", at: 25, written: 2, lease: 15)
+        run.held.takeoverWithin = Run.time(10)
+        #expect(try run.result(.takeoverWithin).status == .violated)
+    }
+
+    @Test func `a key that outlasts the lease of a dead process may have been adopted`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: 15)
+        try run.fault("kill app1", on: ["app1"], 10...11)
+        run.held.takeoverWithin = Run.time(10)
+        #expect(try run.result(.takeoverWithin).status == .inconclusive)
+    }
+
+    @Test(arguments: [true, false])
+    func `instances must campaign again, and their own pause does not count`(campaigns: Bool) throws
+    {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        try run.fault("pause @apps", on: ["app1", "app2"], 10...30)
+        run.key(of: "app2", at: 11.5, written: 2)
+        run.key(.vacant, at: 12)
+        if campaigns { run.key(of: "app2", at: 30.5) }
+        #expect(try run.result(.takeovers).sentence.contains("campaigned again") != campaigns)
+        run.held.takeoverWithin = Run.time(1)
+        #expect(try run.result(.takeoverWithin).status == (campaigns ? .holds : .violated))
+    }
+
+    @Test(arguments: [(15, RunStatus.inconclusive), (5, .holds)])
+    func `an old key shows a holder only if it outlasts its lease after the last fault`(
+        lease: Double,
+        status: RunStatus
+    ) throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: lease)
+        try run.fault("pause n1", on: ["n1"], 10...20)
+        run.key(.vacant, at: 35)
+        #expect(try run.result(.takeovers).status == status)
+    }
+
+    @Test func `time without a watch or beside another fault violates no limit`() throws {
+        var blind = Run()
+        blind.key(of: "app1", at: 1)
+        try blind.fault("pause app1", on: ["app1"], 10...30)
+        var disturbed = blind
+        blind.key(.unknown, at: 11)
+        try disturbed.fault("pause n1", on: ["n1"], 11...19.5)
+        for var run in [blind, disturbed] {
+            run.key(of: "app2", at: 20)
+            run.held.takeoverWithin = Run.time(5)
+            #expect(try run.result(.takeoverWithin).status == .inconclusive)
+        }
+    }
+
+    @Test func `a slow holder counts as working until it loses its key`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        try run.fault("slow-cpu app1 5%", on: ["app1"], 10...40)
+        run.key(of: "app2", at: 30, written: 2)
+        run.held.takeoverWithin = Run.time(5)
+        #expect(try run.result(.takeoverWithin).status == .inconclusive)
+    }
+
+    @Test func `a key of an unknown instance decides nothing`() throws {
+        var run = Run()
+        #expect(try run.result(.takeovers).sentence.contains("no key appeared"))
+        run.key(at: 1)
+        #expect(try run.result(.takeovers).sentence.contains("cannot tell which instance"))
+    }
+
+    @Test(arguments: ["kill app1", "pause n1"], [true, false])
+    func `a program that prints its actions must act after the faults`(
+        fault: String,
+        acts: Bool
+    ) throws {
+        var run = Run(watches: false)
+        run.add(.claim, "app1", at: 1)
+        run.add(.act, "app1", at: 2)
+        try run.fault(fault, on: [String(fault.split(separator: " ")[1])], 10...15)
+        if acts { run.add(.act, "app2", at: 16) }
+        #expect(try run.result(.takeovers).status == (acts ? .holds : .inconclusive))
+    }
+
+    @Test func `a stopped program needs another check or a declaration`() throws {
+        var run = Run(watches: false)
+        #expect(try run.result(.exitStatus).status == .inconclusive)
+        run.held.serviceInstances = ["app1", "app2"]
+        #expect(try run.result(.exitStatus).status == .holds)
+    }
+
+    @Test func `a test suite is not excused by the election of another program`() throws {
+        var run = try self.failover()
+        run.add(.started, "suite1", at: 0)
+        let results = run.judgement(stopping: ["app1", "app2", "suite1"]).results
+        #expect(results.first { $0.name == .exitStatus }?.sentence.contains("stop suite1") == true)
+    }
+
+    @Test(arguments: [(5, RunStatus.inconclusive), (11, .holds)])
+    func `some program must live to the first fault`(exit: Double, status: RunStatus) throws {
+        var run = Run(watches: false)
+        run.add(.exited, "app1", at: 4)
+        run.add(.exited, "app2", at: exit)
+        try run.fault("pause n1", on: ["n1"], 10...20)
+        #expect(
+            run.judgement(stopping: []).results.first { $0.name == .exitStatus }?.status == status
+        )
+    }
+}
