@@ -9,6 +9,8 @@ package struct HolderEvent: RunEvent, Hashable {
     }
 
     package static let eventName = "holder"
+    /// A longer lease is recorded as this many nanoseconds, so that no sum of times overflows.
+    package static let leaseMax: Int64 = 86_400_000_000_000
 
     package let state: State
     /// The change happened between these two times, in nanoseconds since the start of the run.
@@ -30,10 +32,10 @@ package struct HolderEvent: RunEvent, Hashable {
 
     package init?(_ event: LabEvent) {
         guard let state = event["state"].flatMap(State.init) else { return nil }
-        self.init(state, since: event.number("since") ?? event.time, at: event.time)
+        self.init(state, since: max(0, event.number("since") ?? event.time), at: event.time)
         self.instance = event["instance"]?.escapingControls
-        self.writtenAt = event.number("written") ?? event.time
-        self.lease = event.number("lease")
+        self.writtenAt = min(event.number("written") ?? event.time, event.time)
+        self.lease = event.number("lease").map { min(max(0, $0), Self.leaseMax) }
     }
 
     package var fields: [LabEvent.Field] {

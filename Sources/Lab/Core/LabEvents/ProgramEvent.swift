@@ -74,11 +74,13 @@ package struct ProgramEvent: RunEvent, Hashable {
         line.split { $0.isWhitespace || $0 == "\u{FEFF}" }
     }
 
-    /// The places at which a line for the lab begins. One in quotes is source code, as in a stack trace.
+    /// The places at which a line for the lab begins.
+    ///
+    /// One in a call is source code, as in a stack trace. "pattern:" is the one common word that ends alike.
     private static func reports(among words: [Substring]) -> [(position: Int, kind: Kind)] {
         words.indices.dropLast().compactMap { position in
             let word = words[position].lowercased()
-            guard word.hasSuffix("tern:"), !word.hasSuffix("\"tern:"), !word.hasSuffix("'tern:"),
+            guard word.hasSuffix("tern:"), !word.hasSuffix("pattern:"), !word.contains("("),
                 let kind = Kind(rawValue: words[position + 1].lowercased()),
                 [.claim, .act, .release, .note, .value, .registered].contains(kind)
             else { return nil }

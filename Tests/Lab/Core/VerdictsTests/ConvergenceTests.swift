@@ -122,7 +122,9 @@ import Verdicts
         #expect(try self.result(after: events).status == .violated)
     }
 
-    @Test func `a report in the source line of a stack trace is none`() {
+    @Test func `source code and ordinary words are no reports, but a logger's message is one`() {
+        #expect(ProgramEvent(line: "invalid pattern: value too long", of: "app1", at: 0) == nil)
+        #expect(ProgramEvent(line: #"msg="tern: act x 7""#, of: "app1", at: 0)?.kind == .malformed)
         #expect(ProgramEvent(line: #"  print("tern: value", key)"#, of: "app1", at: 0) == nil)
         #expect(ProgramEvent(line: "  print('tern: act job 1')", of: "app1", at: 0) == nil)
     }

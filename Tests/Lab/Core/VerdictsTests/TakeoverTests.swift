@@ -203,6 +203,53 @@ import Verdicts
         #expect(try run.result(.takeoverWithin).status == .inconclusive)
     }
 
+    @Test func `a takeover that only a heal has allowed comes too late`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: nil)
+        try run.fault("pause app1", on: ["app1"], 10...72)
+        run.key(of: "app2", at: 73, lease: nil)
+        #expect(try run.result(.takeovers).sentence.contains("key of app1"))
+    }
+
+    @Test func `an old key that expires soon after the heal may have been given up`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: 15)
+        try run.fault("pause app1", on: ["app1"], 10...15)
+        run.key(of: "app2", at: 25, lease: 15)
+        run.held.takeoverWithin = Run.time(8)
+        #expect(try run.result(.takeoverWithin).status == .inconclusive)
+    }
+
+    @Test(arguments: [true, false])
+    func `a slow holder has a takeover only if it loses its key`(loses: Bool) throws {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        try run.fault("slow-cpu app1 5%", on: ["app1"], 10...40)
+        if loses {
+            run.key(.vacant, at: 20)
+            run.key(of: "app1", at: 41)
+        }
+        run.held.takeoverWithin = Run.time(8)
+        #expect(try run.result(.takeoverWithin).status == (loses ? .violated : .holds))
+    }
+
+    @Test func `faults that all miss the holder test no takeover`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        run.key(.vacant, at: 9.9)
+        try run.fault("pause @holder", on: ["app1"], 10...15)
+        run.key(of: "app2", at: 16)
+        #expect(try run.result(.takeovers).sentence.contains("No takeover was tested"))
+    }
+
+    @Test func `a damaged lease overflows nothing`() throws {
+        var run = try self.failover()
+        var event = HolderEvent(.held, since: .min, at: Run.time(50))
+        (event.instance, event.lease, event.writtenAt) = ("app1", .max, .max)
+        run.history.events.append(event.event(at: event.time))
+        #expect(try run.result(.takeovers).status == .holds)
+    }
+
     @Test func `a key of an unknown instance decides nothing`() throws {
         var run = Run()
         #expect(try run.result(.takeovers).sentence.contains("no key appeared"))
@@ -219,7 +266,7 @@ import Verdicts
         run.add(.claim, "app1", at: 1)
         run.add(.act, "app1", at: 2)
         try run.fault(fault, on: [String(fault.split(separator: " ")[1])], 10...15)
-        if acts { run.add(.act, "app2", at: 16) }
+        run.add(.act, "app1", at: acts ? 19 : 15.1)
         #expect(try run.result(.takeovers).status == (acts ? .holds : .inconclusive))
     }
 

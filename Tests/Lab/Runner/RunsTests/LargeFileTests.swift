@@ -44,7 +44,7 @@ struct LargeFileTests {
         let steps = ["{at: 500ms, fault: \(fault)}"] + laterSteps
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: \(duration)
             schedule: [\(steps.joined(separator: ", "))]
             """

@@ -5,7 +5,7 @@ import Testing
     @Test func `the verdict names a fault that a slow start pushed beyond the load`() async throws {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 9s
             schedule:
               - {at: 500ms, fault: kill db1, for: 100ms}

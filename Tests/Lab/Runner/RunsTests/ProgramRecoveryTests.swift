@@ -4,7 +4,7 @@ import Testing
 /// The example service after a broken connection; `scripts/accept recovery` has the whole shipped experiment.
 @Suite struct ProgramRecoveryTests {
     @Test(arguments: [
-        ("none", 0, "The lab stopped app1"), ("now", 1, "app1 missed a change"),
+        ("none", 0, "Your program ran until the end"), ("now", 1, "app1 missed a change"),
         ("lease", 1, "app1 did not register"),
     ])
     func `a program must follow its key and register again`(

@@ -56,7 +56,7 @@ import Testing
     @Test func `keys are letters and digits beside a program too`() async throws {
         let print = "print(json.dumps({\"id\": request"
         let result = try await self.run(
-            "duration: 3s\nprogram: {command: [sleep, '1000']}",
+            "duration: 3s\nprogram: {command: [sleep, '1000'], service: true}",
             replacing: print,
             with: "assert request.get('key', 'a').isalnum()\n          \(print)"
         )

@@ -1,4 +1,4 @@
-import Faults
+package import Faults
 import Histories
 import LabEvents
 
@@ -61,7 +61,7 @@ struct InstanceTimes: Sendable {
 
 extension Fault {
     /// Whether an instance that it hits cannot go on leading.
-    var disablesInstances: Bool {
+    package var disablesInstances: Bool {
         if case .around = self.link?.topology { true } else { self.process != nil }
     }
 }

@@ -23,6 +23,8 @@ package struct ObservedElection: Sendable, HolderEvidence {
     /// The longest lease of a leading key, in nanoseconds; 0 if none had one.
     package let lease: Int64
     private let instances: InstanceTimes
+    /// The times from a heal until the old key ended within its lease, as it would if it had been given up.
+    private var remnants: [Range<Int64>] = []
 
     init(_ key: String, events: [HolderEvent], instances: InstanceTimes, until end: Int64) {
         self.key = key
@@ -39,11 +41,19 @@ package struct ObservedElection: Sendable, HolderEvidence {
             let next = index + 1 < starts.count ? starts[index + 1] : end
             return State(event: events[index], time: starts[index]..<max(starts[index], next))
         }
-        for state in self.states {
+        for (index, state) in self.states.enumerated() {
             guard let instance = state.event.instance,
                 let process = instances.process(of: instance, at: state.event.writtenAt)
             else { continue }
             for time in instances.working(instance, during: state.time.clamped(to: process)) {
+                let next = self.states[(index + 1)...].first?.event
+                if time.lowerBound > state.time.lowerBound, time.upperBound == state.time.upperBound,
+                    let next, next.state != .unknown, next.instance != instance,
+                    time.count < (state.event.lease ?? 0) + Self.leaseMargin
+                {
+                    self.remnants.append(time)
+                    continue
+                }
                 let earliest =
                     time.lowerBound == state.time.lowerBound ? state.event.since : time.lowerBound
                 let start = earliest...(time.lowerBound + Tenure.resolution)
@@ -84,7 +94,8 @@ package struct ObservedElection: Sendable, HolderEvidence {
     }
 
     func unknown(during time: Range<Int64>) -> [UnknownTime] {
-        self.states.overlapping(time).compactMap { state in
+        let remnants = self.remnants.parts(of: time).unknown(because: .remnant)
+        return remnants + self.states.overlapping(time).compactMap { state in
             switch (state.event.state, state.event.instance) {
             case (.vacant, _): nil
             case (.unknown, _): UnknownTime(state.time, .lostWatch)
@@ -109,5 +120,6 @@ package struct ObservedElection: Sendable, HolderEvidence {
 extension UnknownReason {
     static let lostWatch = Self("the lab could not watch the election", mayHaveServed: true)
     static let unknownHolder = Self("the lab could not tell who held the key", mayHaveServed: true)
+    static let remnant = Self("the holder may have given up its key", mayHaveServed: true)
     static let restartedHolder = Self("the key named a restarted instance", mayHaveServed: true)
 }

@@ -45,11 +45,16 @@ package struct ProgramHolders: Sendable {
             return ([elected] + reported).compactMap(\.self)
         }
         let heal = faults.map { $0.requestedEnd ?? $0.start }.max() ?? History.times.lowerBound
-        let actions = Dictionary(grouping: events.filter { $0.kind == .act }) {
-            ProgramCourse.program(of: $0.instance)
-        }
+        let programs = Dictionary(grouping: events) { ProgramCourse.program(of: $0.instance) }
         self.lacksFinalHolder = election?.hasHolder(after: heal) == false
-        self.lacksFinalAction = actions.values.contains { $0.allSatisfy { $0.time < heal } }
+        self.lacksFinalAction = programs.values.contains { Self.lacksAction(among: $0, after: heal) }
+    }
+
+    /// A holder that has lost its lease may still finish an action, so an early one needs a new claim.
+    private static func lacksAction(among events: [ProgramEvent], after heal: Int64) -> Bool {
+        guard let last = events.last(where: { $0.kind == .act }) else { return false }
+        let isNew = events.contains { $0.kind == .claim && heal <= $0.time && $0.time <= last.time }
+        return !isNew && last.time < heal + ObservedElection.leaseMargin
     }
 
     /// How long the lab waits for a working holder, in nanoseconds.

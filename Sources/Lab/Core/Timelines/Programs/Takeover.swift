@@ -26,7 +26,7 @@ package struct Takeover: Sendable, Hashable {
     ) {
         guard fault.outcome != .ineffective, let (holder, since) = evidence.holder(hitBy: fault)
         else { return nil }
-        let start = max(fault.requestedStart, since.lowerBound)
+        var start = max(fault.requestedStart, since.lowerBound)
         let heal = fault.requestedEnd ?? .max
         let later = evidence.tenures.lazy.dropFirst(
             evidence.tenures.countInFront { $0.time.upperBound <= max(start, since.upperBound) }
@@ -36,9 +36,13 @@ package struct Takeover: Sendable, Hashable {
         var certainStart = max(fault.start, since.upperBound)
         if !fault.fault.disablesInstances {
             // Under a slow processor or a partial cut, the holder may work on for any time.
-            guard successor != nil, successor != holder else { return nil }
-            let own = later.prefix { $0.instance == holder }.map(\.time.upperBound).max()
-            certainStart = max(certainStart, own ?? .min)
+            guard let next else { return nil }
+            let own = later.prefix { $0 != next }.map(\.time.upperBound).max() ?? start
+            certainStart = max(certainStart, own)
+            if successor == holder {
+                guard own < next.time.lowerBound else { return nil }
+                start = own
+            }
         }
         let seenEnd = max(start, next?.time.lowerBound ?? end)
         let latestEnd = max(seenEnd, next?.start.upperBound ?? end)

@@ -129,7 +129,7 @@ package struct ExclusivityCheck: Checker, Sendable {
         }
         if let doubt = self.doubts.first { return .undecided(doubt, evidence: evidence) }
         if self.isOptional, self.counts == (0, 0) {
-            return .notApplicable("the key does not show whether an old holder stops acting")
+            return .notApplicable("the program printed and flushed no \"tern: act\" line")
         }
         guard self.counts.actions > 0 else {
             let remedy =

@@ -15,10 +15,7 @@ struct TakeoverChecker: Checker {
         let (program, holders) = (course.program, course.program.holders)
         if let doubt = self.unknownHolder(in: course) { return .undecided(doubt) }
         let patience = max(holders.patience, self.limit ?? 0)
-        let failure = program.takeovers.first {
-            $0.takeover.successor == nil
-                || $0.takeover.successor == $0.takeover.holder && $0.bounds.most ?? .max > patience
-        }
+        let failure = program.takeovers.first { $0.bounds.most ?? .max > patience }
         if let takeover = failure?.takeover {
             let time =
                 takeover.waited < 1_000_000_000
@@ -36,6 +33,12 @@ struct TakeoverChecker: Checker {
         }
         if holders.lacksFinalAction {
             return self.noRecovery("Your program did not act after the last fault.", nil)
+        }
+        let missed = course.faults.first { $0.fault.targets == [.holder] && $0.fault.disablesInstances }
+        if let missed, holders.takeovers.isEmpty {
+            return .undecided(
+                "No takeover was tested, because \(missed.title) came when that instance was not the holder. Let it hold its lock for longer."
+            )
         }
         return .met(program.holderEvidence)
     }
@@ -94,7 +97,10 @@ extension ProgramCourse {
 extension RunCourse {
     /// A sentence on what the lab saw at the end of a takeover that was too long; nil if it saw nothing.
     func obstacle(to takeover: Takeover) -> String? {
-        let last = takeover.time.upperBound - Tenure.resolution
+        // The heal may have let the holder give up its key.
+        let heal = takeover.fault.requestedEnd ?? .max
+        let endedAfterHeal = takeover.successor != nil && takeover.idle.isEmpty
+        let last = min(takeover.time.upperBound, endedAfterHeal ? heal : .max) - Tenure.resolution
         let exits = self.program.lastEnds.filter { $0.kind == .exited && $0.time < last }
         if exits.count == self.program.instances.count {
             return

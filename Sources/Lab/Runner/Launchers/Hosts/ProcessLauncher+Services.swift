@@ -6,6 +6,7 @@ import NIOPosix
 import Basics
 package import ClusterModel
 import Glibc
+import LabEvents
 import LabPlatform
 import Platform
 import Synchronization
@@ -83,13 +84,12 @@ extension ProcessLauncher {
         }
     }
 
-    /// Counts a line that may be for the lab; false for any other line, and for one beyond the limits.
+    /// Counts a line for the lab; false for any other line, and for one beyond the limits.
     ///
     /// One line past a limit tells the run that the rest is missing.
     private nonisolated func admit(_ line: String) -> Bool {
-        guard line.lowercased().contains("tern:") else { return false }
-        let words = line.split(maxSplits: 2) { $0.isWhitespace || $0 == "\u{FEFF}" }
-        if words.prefix(2).map({ $0.lowercased() }) == ["tern:", "note"] {
+        guard let report = ProgramEvent(line: line, of: "", at: 0) else { return false }
+        if report.kind == .note {
             let earlier = self.notes.add(1, ordering: .relaxed).oldValue
             guard earlier <= Self.notesMax else { return false }
         }

@@ -17,7 +17,7 @@ extension RunPlan.Options {
         }
         if !experiment.programs.isEmpty {
             // Each step, and the end of the run, may wait for a lease and for a holder.
-            limit += Duration.seconds(150) * (experiment.steps.count + 1)
+            limit += Duration.seconds(400) * (experiment.steps.count + 1)
         }
         return min(limit, .seconds(86_400)).nanoseconds
     }

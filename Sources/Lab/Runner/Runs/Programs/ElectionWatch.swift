@@ -212,8 +212,7 @@ actor ElectionWatch {
         if let known = self.leases[id] { return known }
         let seconds = try? await client.leaseTimeToLive(LeaseTimeToLiveRequest(id: id)).grantedTTL
         guard let seconds, seconds > 0 else { return 0 }
-        // etcd allows 285 years, with which sums of times would overflow.
-        self.leases[id] = min(seconds, 86_400) * 1_000_000_000
+        self.leases[id] = min(seconds, HolderEvent.leaseMax / 1_000_000_000) * 1_000_000_000
         return self.leases[id]
     }
 }

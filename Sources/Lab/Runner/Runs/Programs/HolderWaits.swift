@@ -1,6 +1,7 @@
 import ClusterModel
 import Experiments
 import Faults
+import Histories
 import LabEvents
 import LabPlatform
 import Platform
@@ -92,8 +93,12 @@ struct HolderWaits: Sendable {
         await self.wait(within: allowed + Self.margin) { holders in
             takeovers(holders).allSatisfy { $0.waited > allowed + Self.margin }
         }
-        guard !takeovers(self.journal.holders).isEmpty else { return true }
+        guard let open = takeovers(self.journal.holders).max(by: { $0.waited < $1.waited }) else { return true }
         self.journal.noteMissedTakeover()
+        // Otherwise the verdict's own check says more.
+        if open.waited <= allowed, !self.journal.haveAllExited, !self.session.board.endsEarly, !Task.isCancelled {
+            self.session.doubt(.noRecovery, "The lab saw no takeover after \(open.fault.title).")
+        }
         return false
     }
 
@@ -103,8 +108,11 @@ struct HolderWaits: Sendable {
         let wait = self.session.board.beginWait(for: "the program's holder")
         defer { self.session.board.end(wait) }
         await pollUntil(within: .nanoseconds(limit), every: .milliseconds(100)) {
-            condition(self.journal.holders) || self.session.board.endsEarly
-                || self.journal.haveAllExited
+            let start = ContinuousClock.now
+            if condition(self.journal.holders) { return true }
+            // The events of a busy lock take long to go through.
+            try? await Task.sleep(for: (.now - start) * 10)
+            return self.session.board.endsEarly || self.journal.haveAllExited
         }
     }
 }

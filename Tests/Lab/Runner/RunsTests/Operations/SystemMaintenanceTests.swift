@@ -125,7 +125,7 @@ import Testing
     ) async throws {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 10s
             schedule:
               - {at: 0s, fault: kill \(victim), for: 9s}
@@ -155,7 +155,7 @@ import Testing
     {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 2s
             schedule: [{at: 500ms, fault: kill db2, for: 500ms}]
             """
@@ -170,7 +170,7 @@ import Testing
     @Test func `a hand-over that fails still explains the old leader's exit`() async throws {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 3s
             schedule: [{at: 1s, fault: move-leader db2}]
             """
@@ -190,7 +190,7 @@ import Testing
     @Test func `damage excuses no crash during the checks before it`() async throws {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 3s
             schedule: [{at: 1s, fault: corrupt db2 --file ticks}]
             """
@@ -208,7 +208,7 @@ import Testing
     func `a step that finds no files does not excuse a crash`(_ step: String) async throws {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 3s
             schedule: [{at: 1s, fault: \(step)}]
             """
@@ -232,7 +232,7 @@ import Testing
     {
         let experiment = """
             workload: none
-            program: {command: [sleep, "1000"]}
+            program: {command: [sleep, "1000"], service: true}
             duration: 2s
             schedule: [{at: 1s, fault: \(step)}]
             """
