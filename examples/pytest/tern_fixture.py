@@ -34,6 +34,8 @@ class Cluster:
             raise RuntimeError(f"tern {command} failed: {result.stdout}{result.stderr}")
         if command.startswith("up "):
             for line in result.stderr.splitlines():
+                if line.startswith("note: no etcd was found"):
+                    raise RuntimeError('no etcd was found; install it, or choose ternd with store="tern"')
                 if line.startswith("note: "):
                     warnings.warn(line, stacklevel=2)
         return result.stdout
@@ -42,7 +44,7 @@ class Cluster:
            disk_faults: bool = False) -> None:
         """Starts the cluster of a file or a shipped one, which stops at the latest when this process ends.
 
-        Without `store`, a file names its own, and any other cluster has etcd.
+        Without `store`, the cluster has the store of its file, or else etcd.
         A power loss needs `disk_faults`, which slows writes.
         """
         words = ["up", "--name", self.name, "--owner", str(os.getpid()), str(file) if file else "--nodes=3"]

@@ -14,8 +14,11 @@ enum SavedExperiment {
         experiment.file = "Saved from the board of a run of \(experiment.name)"
         let name = "\(try Self.freeName()).yaml"
         let steps = FaultSchedule(schedule.steps.filter { $0.at < experiment.duration })
-        let text = experiment.resolvedText(schedule: steps, seed: plan.seed)
-        try Files.writeAtomically(Array(SharedYAML.text(of: text).utf8), to: name)
+        try Files.writeAtomically(
+            Array(experiment.resolvedText(schedule: steps, seed: plan.seed).utf8),
+            to: name,
+            mode: 0o600
+        )
         return name
     }
 
@@ -37,11 +40,11 @@ enum SavedExperiment {
             seed: .random(in: 0..<10_000),
             clusterPath: "./\(name).cluster.yaml"
         )
-        let clusterText = SharedYAML.text(
-            of: Self.document(like: cluster, named: name).yaml,
-            keeping: [EnvironmentVariable.nameSetByUpgrades]
+        try Files.writeAtomically(
+            Array(Self.document(like: cluster, named: name).yaml.utf8),
+            to: "\(name).cluster.yaml",
+            mode: 0o600
         )
-        try Files.writeAtomically(Array(clusterText.utf8), to: "\(name).cluster.yaml")
         try Files.writeAtomically(Array(text.utf8), to: "\(name).yaml")
         return "\(name).yaml"
     }

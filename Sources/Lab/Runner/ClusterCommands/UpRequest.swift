@@ -239,7 +239,15 @@ package struct UpRequest: Sendable {
         }
         self.definition = .spec(spec.launched(by: chosen))
         // The proxies end with the supervisor, and installed members must work without it.
-        if self.installs || hasInstalledData { self.links = .direct }
+        guard self.installs || hasInstalledData else { return }
+        self.links = .direct
+        let variables = spec.store.environment + spec.members.flatMap(\.environment)
+        if let variable = variables.first(where: \.isInherited) {
+            throw ControlError(
+                "an installed cluster cannot take \(variable.name) from the caller, since each operator would change it; give it a value",
+                exitCode: 64
+            )
+        }
     }
 
     /// Lets the cluster end with a process; call it after the launcher is chosen.

@@ -92,7 +92,8 @@ extension VerdictJSON {
             let instance = timed.takeover.successor, instance != timed.takeover.holder
         else { return [] }
         let takeover = JSONText.object([
-            ("instance", .string(instance)), ("time", .integer(timed.takeover.time.upperBound - fault.requestedStart)),
+            ("instance", .string(instance)),
+            ("time", .integer(timed.takeover.time.upperBound - fault.requestedStart)),
             ("bounds", TimesJSON.bounds(timed.bounds)),
         ])
         return [("takeover", takeover)]

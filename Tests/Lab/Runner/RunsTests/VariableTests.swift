@@ -27,6 +27,16 @@ import Testing
         #expect(!Files.exists("\(shell.scratch.path)/.tern/runs"))
         let up = try await shell.tern("up", "c.yaml", with: ["UNSET_A": "a"])
         #expect(up.status == 64 && up.errors.contains("the variable UNSET_C is not set"))
+        let install = try await shell.tern(
+            "units",
+            "install",
+            "c.yaml",
+            with: ["UNSET_A": "a", "UNSET_C": "c"]
+        )
+        #expect(
+            install.status == 64 && install.errors.contains("cannot take UNSET_A"),
+            "\(install.errors)"
+        )
     }
 
     @Test func `a finding has no values, and its replays get them`() async throws {

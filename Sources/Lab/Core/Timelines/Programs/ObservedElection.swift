@@ -47,7 +47,8 @@ package struct ObservedElection: Sendable, HolderEvidence {
             else { continue }
             for time in instances.working(instance, during: state.time.clamped(to: process)) {
                 let next = self.states[(index + 1)...].first?.event
-                if time.lowerBound > state.time.lowerBound, time.upperBound == state.time.upperBound,
+                if time.lowerBound > state.time.lowerBound,
+                    time.upperBound == state.time.upperBound,
                     let next, next.state != .unknown, next.instance != instance,
                     time.count < (state.event.lease ?? 0) + Self.leaseMargin
                 {
@@ -95,14 +96,15 @@ package struct ObservedElection: Sendable, HolderEvidence {
 
     func unknown(during time: Range<Int64>) -> [UnknownTime] {
         let remnants = self.remnants.parts(of: time).unknown(because: .remnant)
-        return remnants + self.states.overlapping(time).compactMap { state in
-            switch (state.event.state, state.event.instance) {
-            case (.vacant, _): nil
-            case (.unknown, _): UnknownTime(state.time, .lostWatch)
-            case (.held, nil): UnknownTime(state.time, .unknownHolder)
-            case (.held, let instance?): self.timeOfAdoption(of: state, by: instance)
+        return remnants
+            + self.states.overlapping(time).compactMap { state in
+                switch (state.event.state, state.event.instance) {
+                case (.vacant, _): nil
+                case (.unknown, _): UnknownTime(state.time, .lostWatch)
+                case (.held, nil): UnknownTime(state.time, .unknownHolder)
+                case (.held, let instance?): self.timeOfAdoption(of: state, by: instance)
+                }
             }
-        }
     }
 
     /// The time in which a new process of an instance may have led with the key of an earlier one.

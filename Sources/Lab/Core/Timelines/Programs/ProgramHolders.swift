@@ -47,7 +47,9 @@ package struct ProgramHolders: Sendable {
         let heal = faults.map { $0.requestedEnd ?? $0.start }.max() ?? History.times.lowerBound
         let programs = Dictionary(grouping: events) { ProgramCourse.program(of: $0.instance) }
         self.lacksFinalHolder = election?.hasHolder(after: heal) == false
-        self.lacksFinalAction = programs.values.contains { Self.lacksAction(among: $0, after: heal) }
+        self.lacksFinalAction = programs.values.contains {
+            Self.lacksAction(among: $0, after: heal)
+        }
     }
 
     /// A holder that has lost its lease may still finish an action, so an early one needs a new claim.

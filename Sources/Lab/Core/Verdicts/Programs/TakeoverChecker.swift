@@ -34,7 +34,9 @@ struct TakeoverChecker: Checker {
         if holders.lacksFinalAction {
             return self.noRecovery("Your program did not act after the last fault.", nil)
         }
-        let missed = course.faults.first { $0.fault.targets == [.holder] && $0.fault.disablesInstances }
+        let missed = course.faults.first {
+            $0.fault.targets == [.holder] && $0.fault.disablesInstances
+        }
         if let missed, holders.takeovers.isEmpty {
             return .undecided(
                 "No takeover was tested, because \(missed.title) came when that instance was not the holder. Let it hold its lock for longer."

@@ -17,7 +17,7 @@ package enum EnvironmentDescription {
         "\(sentence) A name without a value takes the caller's variable."
     }
 
-    /// An unset variable is empty, so that a file can be shown without it; `require` refuses it.
+    /// An unset variable is empty here; `require` refuses all of them in one sentence.
     static func read(_ value: YAMLValue) -> [EnvironmentVariable] {
         value.entries.map { entry in
             var variable = EnvironmentVariable(

@@ -93,9 +93,7 @@ extension ResolvedMember {
 }
 
 extension EnvironmentVariable {
-    package static let nameSetByUpgrades = ResolvedMember.variable(
-        for: ResolvedMember.compatibilitySetting
-    )
-
-    var isSetByUpgrades: Bool { self.name == Self.nameSetByUpgrades }
+    var isSetByUpgrades: Bool {
+        self.name == ResolvedMember.variable(for: ResolvedMember.compatibilitySetting)
+    }
 }

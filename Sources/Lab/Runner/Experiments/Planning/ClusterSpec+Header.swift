@@ -11,9 +11,10 @@ extension ClusterSpec {
     /// The header fields for the store flags, automatic compaction, and the Raft timing if all members share it.
     package var headerFields: [LabEvent.Field] {
         var flags: [String: String] = [:]
-        // Only numbers, truth values and compaction modes, because other variables may be secrets.
+        // Only numbers, truth values and compaction modes of etcd's flags, because other variables may be secrets.
+        let ofFlags = Set(ReleaseTable.flags.keys.map(ResolvedMember.variable(for:)))
         for variable in self.store.environment
-        where variable.name.hasPrefix("ETCD_")
+        where ofFlags.contains(variable.name)
             && variable.value.wholeMatch(of: /[\d.]+[a-z]{0,2}|true|false|periodic|revision/) != nil
             && !variable.name.contains(/PASSWORD|TOKEN$/)
         {

@@ -137,8 +137,10 @@ struct SearchReport: SetResult {
         let lines = self.findings.map {
             "\($0.title): \($0.sentence) \($0.counts) See \($0.directory)."
         }
-        let failure = JUnitDocument.Result.failure(lines.joined(separator: "\n"))
-        return ("search", lines.isEmpty ? .init(self.status, self.reason) : failure)
+        return (
+            "search",
+            .init(self.status, lines.isEmpty ? self.reason : lines.joined(separator: "\n"))
+        )
     }
 
     var testSuites: [(String, [JUnitDocument.TestCase])] { [] }

@@ -125,6 +125,9 @@ extension SetReport {
     }
 
     package var overallCase: JUnitDocument.TestCase {
+        if let verdict = self.set.searchVerdict, verdict != .holds {
+            return ("complete", .init(verdict, self.reason))
+        }
         let isCutShort = !self.set.isComplete && self.status != .violated
         return ("complete", isCutShort ? .error(self.reason) : .passed)
     }

@@ -217,13 +217,14 @@ struct FindingFolder {
                 recorded.experiment.steps.isEmpty
                     ? ["none"] : recorded.experiment.steps.map(\.description)
             ),
-            "## Reproduction", "With \(Release.text):",
-            block([
-                "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern replay . --repeat 5"
-            ]),
+            "## Reproduction",
             variables.isEmpty
                 ? nil
                 : "First set \(variables.joined(separator: ", ")), or write their values into `experiment.yaml`.",
+            "With \(Release.text):",
+            block([
+                "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern replay . --repeat 5"
+            ]),
             experiment.contains(/(?m)^cluster: .*\//)
                 ? "The cluster file is not in this folder. Elsewhere, put the path of a copy into `experiment.yaml`."
                 : nil,

@@ -205,7 +205,7 @@ package struct RunShrinker: Sendable {
         (sample.faults, sample.sentence) = ([], "\(sample.sentence) (\(size))")
         sample.number = attempt.number
         if isBest {
-            progress.result.file = try attempt.proposal.writeShared(to: self.file)
+            progress.result.file = try attempt.proposal.writeMovable(to: self.file)
             progress.result.run = attempt.child.path
             for index in progress.set.runs.indices {
                 try progress.set.runs[index].deleteFiles(in: self.directory)

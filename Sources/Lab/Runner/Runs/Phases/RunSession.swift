@@ -150,7 +150,12 @@ package final class RunSession: Sendable {
         let flags = experiment.flags.map { "flag \($0.chosen(seed: seed).argument)" }
         let settings = experiment.settings.map { "setting \($0)".escapingControls }
         let unsupported = self.script.unsupported.map { "left out \($0.step): \($0.reason)" }
-        for line in lines + flags + settings + details + unsupported { self.printer.say(line) }
+        let variables = experiment.inheritedVariables.distinct.map {
+            "variable \($0) from the caller"
+        }
+        for line in lines + flags + settings + variables + details + unsupported {
+            self.printer.say(line)
+        }
     }
 
     /// Records a sentence, and prints it.

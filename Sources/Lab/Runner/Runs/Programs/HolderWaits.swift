@@ -93,10 +93,14 @@ struct HolderWaits: Sendable {
         await self.wait(within: allowed + Self.margin) { holders in
             takeovers(holders).allSatisfy { $0.waited > allowed + Self.margin }
         }
-        guard let open = takeovers(self.journal.holders).max(by: { $0.waited < $1.waited }) else { return true }
+        guard let open = takeovers(self.journal.holders).max(by: { $0.waited < $1.waited }) else {
+            return true
+        }
         self.journal.noteMissedTakeover()
         // Otherwise the verdict's own check says more.
-        if open.waited <= allowed, !self.journal.haveAllExited, !self.session.board.endsEarly, !Task.isCancelled {
+        if open.waited <= allowed, !self.journal.haveAllExited, !self.session.board.endsEarly,
+            !Task.isCancelled
+        {
             self.session.doubt(.noRecovery, "The lab saw no takeover after \(open.fault.title).")
         }
         return false
