@@ -242,6 +242,16 @@ import Verdicts
         #expect(try run.result(.takeovers).sentence.contains("No takeover was tested"))
     }
 
+    @Test func `a late lab does not hide a dead election`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: nil)
+        try run.fault("kill app1", on: ["app1"], 10...72)
+        let delay = LabDelay(place: "the canary", time: Run.time(40), length: Run.time(1))
+        run.history.events.append(delay.event(at: delay.time))
+        let reasons = run.judgement().undecided.map(\.reason)
+        #expect(reasons.first == .noRecovery && reasons.contains(.harnessDelay))
+    }
+
     @Test func `a damaged lease overflows nothing`() throws {
         var run = try self.failover()
         var event = HolderEvent(.held, since: .min, at: Run.time(50))

@@ -10,7 +10,9 @@ package struct CheckResult: Sendable {
     ///
     /// Reports list the findings in this order.
     package enum Claim: Sendable, Hashable, Comparable {
-        /// It comes first, because a late lab may be why a fault or a limit failed.
+        /// It comes first, because the lab waits a minute for that, which its own delays do not explain.
+        case programHadHolder
+        /// It precedes the rest, because a late lab may be why a fault or a limit failed.
         case labWasOnTime
         case probesPassed
         /// Nothing is wrong in what the caller knows beside the history.

@@ -47,7 +47,12 @@ extension Findings {
                 doubt: hasAnswers ? result.doubt : nil
             )
         }
-        self = findings.adding(checks + [size.result(isViolated: isViolated)])
+        let noHolder = results.first { $0.name == .takeovers && $0.doubt?.reason == .noRecovery }
+        let last = [
+            CheckResult(.programHadHolder, doubts: [noHolder?.doubt]),
+            size.result(isViolated: isViolated),
+        ]
+        self = findings.adding(checks + last)
     }
 }
 
