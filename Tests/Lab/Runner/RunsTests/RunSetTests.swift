@@ -82,7 +82,10 @@ extension Shell {
     @Test func `a soak test keeps only its violation, which is replayed and shrunk`() async throws {
         let lines = "duration: 500ms\nschedule: [{at: 0s, fault: pause n1, for: 100ms}]"
         let shell = try Shell(experiment: Self.brief + lines, cluster: "one")
-        let failsEverySecondTime = "echo >>starts; [ $(($(wc -l <starts) % 2)) = 1 ]"
+        let failsEverySecondTime = """
+            echo >>starts; [ $(($(wc -l <starts) % 2)) = 1 ] || exit 1
+            until grep -q loadEnd "$TERN_SHARED_DIR/../history.jsonl"; do sleep 0.1; done
+            """
         try await shell.expect(
             1,
             "run try.yaml --repeat 9 --until-violation --wait 1m",
