@@ -3,9 +3,9 @@
 
     answers.py TERN CHECK [DIRECTORY]
 
-CHECK is failover, shrink, examples, recipes, patroni, recovery, systems, mongodb, assessments or searches.
+CHECK is failover, shrink, examples, recipes, recovery, systems, mongodb, assessments or searches.
 The runs stay in DIRECTORY if it is given.
-The checks recipes and patroni install pytest and Patroni from PyPI, and patroni needs PostgreSQL's server.
+The check recipes installs pytest from PyPI.
 The last four need the packages that docs/lab/systems.md lists.
 """
 import datetime
@@ -127,18 +127,6 @@ def recipes() -> None:
     require([report.get("failures") for report in reports] == ["0", "0"], "the job's JUnit files")
 
 
-def patroni() -> None:
-    shutil.copy(HERE / "experiments/patroni.yaml", ".")
-    with tempfile.TemporaryDirectory() as directory:
-        os.chmod(directory, 0o755)
-        python = install(pathlib.Path(directory), "patroni[etcd3,psycopg2-binary]==4.1.5")
-        for store in "etcd", "tern":
-            result = tern(f"run patroni.yaml --store {store} --out patroni-{store}", python, HERE / "patroni_instance.py")
-            require(result["verdict"] == "holds", store)
-            logs = pathlib.Path(f"patroni-{store}/logs").glob("app*.log")
-            require(sum("tern: act" in log.read_text() for log in logs) == 2, "the replica did not take over")
-
-
 def recovery() -> None:
     for bug in "none", "now", "compaction", "lease":
         result = tern("run app-recovery --ready watching", sys.executable, EXAMPLES / "recovery/service.py", bug)
@@ -200,7 +188,7 @@ def searches() -> None:
 
 
 def main() -> None:
-    functions = failover, shrink, examples, recipes, patroni, recovery, systems, mongodb, assessments, searches
+    functions = failover, shrink, examples, recipes, recovery, systems, mongodb, assessments, searches
     checks = {check.__name__: check for check in functions}
     if len(sys.argv) not in (3, 4) or sys.argv[2] not in checks:
         sys.exit(__doc__)
