@@ -152,9 +152,10 @@ def twin() -> Iterator[Trial]:
 
 
 def others(patroni: str | None, scratch: pathlib.Path) -> Iterator[Trial]:
-    # etcdctl exits when it loses its session.
+    # etcdctl exits with 1 when it loses its session, and when it is stopped while it waits.
     shipped = (ROOT / "clusters/experiments/app-failover.yaml").read_text()
-    (scratch / "restart.yaml").write_text(shipped.replace("\nprogram:\n", "\nprogram:\n  restart: always\n"))
+    restarting = shipped.replace("\nprogram:\n", "\nprogram:\n  restart: always\n")
+    (scratch / "restart.yaml").write_text(f"{restarting}  exitStatus: 1\n")
     etcdctl = str(pathlib.Path(find("etcd")).with_name("etcdctl"))
     yield Trial("etcdctl", [str(scratch / "restart.yaml"), "--election", "/job", "--", etcdctl, "elect", "/job", "same"],
                 functools.partial(agrees_with_log, "/job/"), reads_logs=True)

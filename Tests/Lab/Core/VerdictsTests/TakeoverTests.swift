@@ -252,6 +252,15 @@ import Verdicts
         #expect(reasons.first == .noRecovery && reasons.contains(.harnessDelay))
     }
 
+    @Test func `a lost watch is not told as a missing takeover`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        try run.fault("pause app1", on: ["app1"], 10...80)
+        run.key(.unknown, at: 11)
+        run.key(of: "app2", at: 85)
+        #expect(try run.result(.takeovers).sentence.contains("could not watch"))
+    }
+
     @Test func `a damaged lease overflows nothing`() throws {
         var run = try self.failover()
         var event = HolderEvent(.held, since: .min, at: Run.time(50))

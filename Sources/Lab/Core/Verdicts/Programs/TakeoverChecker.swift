@@ -17,6 +17,13 @@ struct TakeoverChecker: Checker {
         let patience = max(holders.patience, self.limit ?? 0)
         let failure = program.takeovers.first { $0.bounds.most ?? .max > patience }
         if let takeover = failure?.takeover {
+            if takeover.resource == nil,
+                holders.election?.wasUnwatched(during: takeover.time) == true
+            {
+                return .undecided(
+                    "The lab could not watch the election after \(takeover.fault.title), because the store did not answer it."
+                )
+            }
             let time =
                 takeover.waited < 1_000_000_000
                 ? "" : " in the \(SpanText.rounded(takeover.waited))"
@@ -69,6 +76,12 @@ extension ObservedElection {
     package var doubt: String? {
         guard self.hasKey else { return "no key appeared at \"\(self.key)\" or below it" }
         return self.states.allSatisfy { $0.event.instance == nil } ? self.unknownHolder : nil
+    }
+
+    /// Whether the watch was lost for most of a period; the last state is the end of the watch.
+    fileprivate func wasUnwatched(during time: Range<Int64>) -> Bool {
+        let lost = self.states.dropLast().filter { $0.event.state == .unknown }.map(\.time)
+        return lost.parts(of: time).length * 2 > time.count
     }
 
     fileprivate var unknownHolder: String {
