@@ -261,6 +261,15 @@ import Verdicts
         #expect(try run.result(.takeovers).sentence.contains("could not watch"))
     }
 
+    @Test func `the cause is the state that lasted, and not that after the heal`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        try run.fault("kill app1", on: ["app1"], 10...75)
+        run.key(.vacant, at: 12)
+        run.key(of: "app1", at: 76)
+        #expect(try run.result(.takeovers).sentence.contains("campaigned again"))
+    }
+
     @Test func `a damaged lease overflows nothing`() throws {
         var run = try self.failover()
         var event = HolderEvent(.held, since: .min, at: Run.time(50))

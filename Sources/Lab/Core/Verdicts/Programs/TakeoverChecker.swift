@@ -110,19 +110,21 @@ extension ProgramCourse {
 }
 
 extension RunCourse {
-    /// A sentence on what the lab saw at the end of a takeover that was too long; nil if it saw nothing.
+    /// A sentence on what the lab saw during a takeover that was too long; nil if it saw nothing.
     func obstacle(to takeover: Takeover) -> String? {
-        // The heal may have let the holder give up its key.
-        let heal = takeover.fault.requestedEnd ?? .max
-        let endedAfterHeal = takeover.successor != nil && takeover.idle.isEmpty
-        let last = min(takeover.time.upperBound, endedAfterHeal ? heal : .max) - Tenure.resolution
-        let exits = self.program.lastEnds.filter { $0.kind == .exited && $0.time < last }
+        let end = takeover.time.upperBound
+        let exits = self.program.lastEnds.filter { $0.kind == .exited && $0.time < end }
         if exits.count == self.program.instances.count {
             return
                 "All instances had exited; if they rely on a restart, give the program the key restart."
         }
-        guard let resource = takeover.resource else { return self.obstacle(inElectionAt: last) }
-        return "No other instance acted on \"\(resource)\" in that time."
+        if let resource = takeover.resource {
+            return "No other instance acted on \"\(resource)\" in that time."
+        }
+        let counted = takeover.idle.gaps(in: takeover.time)
+        let longest = self.program.holders.election?.states.overlapping(takeover.time)
+            .max { counted.parts(of: $0.time).length < counted.parts(of: $1.time).length }
+        return longest.flatMap { self.obstacle(inElectionAt: $0.time.lowerBound) }
     }
 
     /// A sentence on the state of the watched election.
