@@ -61,8 +61,12 @@ extension Expectations {
         }
         if results.contains(where: { $0.status == .violated }) {
             // After a violation, the lab waits neither for a holder nor for a program's exit.
+            let isTooSlow = results.contains {
+                $0.name == .takeoverWithin && $0.status == .violated
+            }
             for (index, result) in results.enumerated()
             where [.takeovers, .exitStatus].contains(result.name) && result.status == .inconclusive
+                || result.name == .takeovers && isTooSlow
             {
                 results[index] = ExpectationResult.notApplicable("the run ended at its violation")
                     .named(result.name, expected: result.expected)

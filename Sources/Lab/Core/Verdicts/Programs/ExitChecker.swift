@@ -26,11 +26,7 @@ struct ExitChecker: Checker {
                     ? "\(failure.instance) did not exit within \(failure.text) after the cluster's recovery."
                     : "\(failure.instance) ended with \(failure.text) at \(course.clock.moment(failure.time))"
                         + (failure.kind == .stopped ? ", after the lab's SIGTERM." : "."),
-                witness: failure.output.isEmpty
-                    ? "Its output is in logs/\(failure.instance).log of the run's directory."
-                    : (["The end of logs/\(failure.instance).log:"] + failure.output).joined(
-                        separator: "\n    "
-                    ),
+                witness: self.advice(on: failure, in: course) + self.log(of: failure),
                 observed: failure.number.map { .exitStatus(Int($0)) } ?? .remark("no exit"),
                 evidence: evidence
             ).statingFigure()
@@ -66,6 +62,22 @@ struct ExitChecker: Checker {
                 ? "\(course.program.instances.count == 1 ? "The program" : last.instance) exited at \(course.clock.moment(last.time)), before the last fault."
                 : ""
         )
+    }
+
+    /// A sentence, with a space after it, on how to declare an exit that may be intended; empty for others.
+    private func advice(on exit: ProgramEvent, in course: RunCourse) -> String {
+        guard let status = exit.number, exit.kind != .restarting, course.program.holders.isObserved
+        else { return "" }
+        return exit.kind == .stopped
+            ? "If that is intended, add \"exitStatus: \(status)\" to the expectations. "
+            : "If it exits on purpose when it loses the election, give the program the key restart. "
+    }
+
+    private func log(of exit: ProgramEvent) -> String {
+        guard !exit.output.isEmpty else {
+            return "Its output is in logs/\(exit.instance).log of the run's directory."
+        }
+        return (["The end of logs/\(exit.instance).log:"] + exit.output).joined(separator: "\n    ")
     }
 
     /// A sentence if the lab has stopped a program of which it knows nothing else.
