@@ -2,7 +2,7 @@
 import re
 from collections.abc import Iterator
 
-from . import check_coverage, check_data, check_own, figures, service
+from . import check_coverage, check_data, check_own, check_programs, figures, service
 from .check_exits import Due, due, is_undeclared_error
 from .check_steps import has_left_trace
 from .plan import LIMITS_OF_LEADERS
@@ -140,6 +140,7 @@ def true_causes(run: Run) -> Iterator[str]:
         yield "a defect beside the lab's repair of a disk"
     yield from check_coverage.causes(run)
     yield from check_own.causes(run)
+    yield from check_programs.causes(run)
     yield from limit_causes(run)
 
 

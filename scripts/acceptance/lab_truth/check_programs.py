@@ -26,6 +26,18 @@ def check_exclusive(run: Run) -> Iterator[Disagreement]:
             yield Disagreement("wrong-witness", f"the log has no such action: {entry}")
 
 
+def causes(run: Run) -> Iterator[str]:
+    """The true causes of an undecided check of the lock."""
+    if run.plan.mix != "program":
+        return
+    actions = run.truth.events("printed")
+    if run.expectations["exclusive"]["status"] == "inconclusive" and len({each["member"] for each in actions}) < 2:
+        yield "a lock without a second holder"
+    heal = max((step.span.end for step in run.steps), default=0)
+    if "noRecovery" in run.verdict["undecidedReasons"] and all(each["time"] < heal + 3 for each in actions):
+        yield "a lock without a holder at the end"
+
+
 def is_disturbed(run: Run, ends: set[str], step: ReportedStep) -> bool:
     """Whether something besides a step may keep an instance from a member. A member may take long to return."""
     hit = {record["member"] for record in run.truth.events("exit", during=Span(0, step.span.end))}

@@ -28,7 +28,7 @@ import Timelines
     /// A candidate that uses gRPC, and whose value names no instance.
     private func campaign(lease: Bool = true) throws -> String {
         let control = "'\(try BuiltTool.path("ternctl"))'"
-        let option = lease ? "--lease=$id" : ""
+        let option = lease ? "--lease='$id'" : ""
         return """
             id=$(\(control) lease grant 4 | cut -d' ' -f2)
             \(control) lease keep-alive $id >/dev/null &

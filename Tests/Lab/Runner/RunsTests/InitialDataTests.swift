@@ -81,7 +81,10 @@ import Testing
         let shell = try Shell(experiment: Self.schedule, cluster: "one")
         _ = try await self.saveSnapshot(in: shell, users: false)
         let before = try Files.read("\(shell.scratch.path)/prod.db")
-        let check = "until \"$0\" get --prefix / | grep 'MA[R]KER'; do sleep 0.1; done"
+        let check = """
+            until "$0" get --prefix / | grep 'MA[R]KER'; do sleep 0.1; done
+            until grep -q '"event":"fault"' "$TERN_SHARED_DIR/../history.jsonl"; do sleep 0.1; done
+            """
         let result = try await shell.tern(
             "run",
             "try.yaml",
