@@ -22,7 +22,12 @@ import Timelines
         _ status: Int32
     ) async throws {
         let shell = try self.shell(
-            "duration: 7s\nsequential: true\nschedule: [{at: 1s, fault: pause @holder, for: lease}]\nexpectations: {exclusive: true}"
+            """
+            duration: 12s
+            sequential: true
+            schedule: [{at: 0s, fault: pause @holder, for: lease}, {at: 6s, fault: pause @holder, for: lease}]
+            expectations: {exclusive: true}
+            """
         )
         let root = (0..<5).reduce(#filePath) { path, _ in Files.parent(of: path) }
         let script = "exec python3 -B '\(root)/examples/election/\(name).py'"

@@ -42,7 +42,7 @@ import Testing
         #expect(page.contains("--initial-cluster-state") && page.contains("verdict.json"))
         let checked = try await place.tern(["check", place.latest.path])
         #expect(checked.status == 0, "\(checked.output)\(checked.errors)")
-        #expect(checked.verdict == result.verdict)
+        #expect(result.verdict.hasPrefix("\(checked.verdict) The store was "))
         let history = try place.history()
         let events = Set(history.events.map(\.name))
         #expect(events.isSuperset(of: ["phase", "leader", "member", "fault", "agreement"]))
@@ -116,7 +116,7 @@ import Testing
         for command in ["check", "report"] {
             let again = try await place.tern([command, place.latest.path])
             #expect(again.status == 1)
-            #expect(again.verdict == result.verdict)
+            #expect(result.verdict.hasPrefix("\(again.verdict) The store was "))
         }
         let history = try place.history()
         // Found while it ran: the load ended long before its time, and the run as it always does.

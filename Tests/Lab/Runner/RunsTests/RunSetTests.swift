@@ -84,7 +84,7 @@ extension Shell {
         let shell = try Shell(experiment: Self.brief + lines, cluster: "one")
         let failsEverySecondTime = """
             echo >>starts; [ $(($(wc -l <starts) % 2)) = 1 ] || exit 1
-            until grep -q loadEnd "$TERN_SHARED_DIR/../history.jsonl"; do sleep 0.1; done
+            until grep -q '"event":"loadEnd"' "$TERN_SHARED_DIR/../history.jsonl"; do sleep 0.1; done
             """
         try await shell.expect(
             1,
