@@ -1,5 +1,6 @@
 import Launchers
 import Faults
+import NIOPosix
 
 /// Cuts instances of the user's programs off from members, at the instances' own proxies.
 struct InstanceLinkDriver: FaultDriver {
@@ -69,7 +70,12 @@ struct InstanceLinkDriver: FaultDriver {
     /// A sentence if an instance reaches a member past its proxy.
     private func bypass(by instance: String, to member: String) async -> String? {
         let processes = (try? await self.units.invocation(of: instance))?.localProcesses ?? []
-        guard self.proxies[instance]?.isBypassed(member, by: processes) == true else { return nil }
+        let proxies = self.proxies[instance]
+        // The kernel takes long to list its sockets, which must not hold up the polls of the members.
+        let isBypassed = try? await NIOThreadPool.singleton.runIfActive {
+            proxies?.isBypassed(member, by: processes) == true
+        }
+        guard isBypassed == true else { return nil }
         return "\(instance) is connected to \(member) directly; make it use only ETCDCTL_ENDPOINTS"
     }
 }
