@@ -18,7 +18,7 @@ package struct HolderEvent: RunEvent, Hashable {
     package var time: Int64
     /// The instance that wrote the leading key; nil if the lab cannot tell.
     package var instance: String?
-    /// When the lab saw that write. In a queue, this is before the key leads.
+    /// When the lab saw that write, which in a queue is before the key leads.
     package var writtenAt: Int64
     /// The TTL of the key's lease in nanoseconds; nil without a lease, and 0 if it is unknown.
     package var lease: Int64?

@@ -5,7 +5,7 @@ import Testing
 import Timelines
 import Verdicts
 
-/// Runs of two instances, whose times are seconds. The lab stops them at 100 s.
+/// Runs of two instances, whose times are seconds, and which the lab stops at 100 s.
 @Suite struct TakeoverTests {
     private struct Run {
         var history = History()

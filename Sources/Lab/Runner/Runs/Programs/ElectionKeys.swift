@@ -37,7 +37,7 @@ package struct ElectionKeys: Sendable {
 
     package mutating func delete(_ key: [UInt8]) { self.entries[key] = nil }
 
-    /// Takes the result of a read. The keys that it knew keep their times.
+    /// Takes the result of a read, in which the keys that it knew keep their times.
     package mutating func replace(with all: [KeyValue], during time: ClosedRange<Int64>) {
         let known = self.entries
         self.entries = [:]
