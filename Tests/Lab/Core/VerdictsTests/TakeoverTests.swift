@@ -107,10 +107,10 @@ import Verdicts
         #expect(try run.result(.exitStatus).status == .holds)
         #expect(try !run.result(.exclusive).isApplicable)
         let bounds = try #require(run.judgement().course.program.takeovers.first?.bounds)
-        #expect(bounds.least == Run.time(1.95) && bounds.most == Run.time(2.1))
+        #expect(bounds.least == Run.time(1.95) && bounds.most == Run.time(3))
     }
 
-    @Test(arguments: [(1.9, RunStatus.violated), (2, .inconclusive), (2.1, .holds)])
+    @Test(arguments: [(1.9, RunStatus.violated), (2, .inconclusive), (3, .holds)])
     func `the bounds of a takeover decide its limit`(limit: Double, status: RunStatus) throws {
         var run = try self.failover()
         run.held.takeoverWithin = Run.time(limit)
@@ -164,7 +164,7 @@ import Verdicts
         run.key(.vacant, at: 12)
         if campaigns { run.key(of: "app2", at: 30.5) }
         #expect(try run.result(.takeovers).sentence.contains("campaigned again") != campaigns)
-        run.held.takeoverWithin = Run.time(1)
+        run.held.takeoverWithin = Run.time(2)
         #expect(try run.result(.takeoverWithin).status == (campaigns ? .holds : .violated))
     }
 

@@ -22,6 +22,6 @@ protocol HolderEvidence {
 }
 
 extension Tenure {
-    /// The time for a line to reach the lab, or for news from the store to reach an instance.
+    /// The time for a line to reach the lab, in nanoseconds.
     package static let resolution: Int64 = 100_000_000
 }

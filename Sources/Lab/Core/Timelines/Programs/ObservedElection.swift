@@ -17,6 +17,9 @@ package struct ObservedElection: Sendable, HolderEvidence {
     /// etcd looks for expired leases twice a second, and a new leader adds an election timeout to each.
     package static let leaseMargin: Int64 = 3_000_000_000
 
+    /// The time that an instance may need to learn that it leads, in nanoseconds.
+    private static let noticeTime: Int64 = 1_000_000_000
+
     package let key: String
     package let states: [State]
     package private(set) var tenures: [Tenure] = []
@@ -57,7 +60,7 @@ package struct ObservedElection: Sendable, HolderEvidence {
                 }
                 let earliest =
                     time.lowerBound == state.time.lowerBound ? state.event.since : time.lowerBound
-                let start = earliest...(time.lowerBound + Tenure.resolution)
+                let start = earliest...(time.lowerBound + Self.noticeTime)
                 self.tenures.append(Tenure(instance: instance, time: time, start: start))
             }
         }
