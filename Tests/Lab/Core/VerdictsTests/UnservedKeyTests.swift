@@ -19,6 +19,18 @@ import Verdicts
         #expect(doubts.contains { $0.reason == .noRecovery } == isDoubted)
     }
 
+    @Test func `frequent errors on keys that are still written are no doubt`() {
+        var count = 0
+        let run = ClientLoad(keys: 3).run { _, _, _ in
+            count += 1
+            return count % 5 < 2 ? .refused : .served
+        }
+        var expectations = Expectations()
+        (expectations.linearizable, expectations.progress) = (false, true)
+        let doubts = Judgement(of: run.history, held: expectations).undecided
+        #expect(!doubts.contains { $0.reason == .noRecovery })
+    }
+
     @Test func `a lost shard with the canary's key violates no limit after the load`() throws {
         let run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
             time >= 9_000 && (key < 0 || key % 3 == 1) ? .refused : .served

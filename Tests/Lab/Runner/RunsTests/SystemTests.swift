@@ -80,7 +80,7 @@ import Testing
         ("if request['id'] == 9: print('debug output')", 2, "debug output"),
         ("if request['id'] > 1: answer['outcome'] = 'fine'", 3, "fine"),
         ("if request['id'] == 25: import time; time.sleep(5)", 0, "Holds"),
-        ("if request['id'] == 5: os._exit(1)", 0, "Holds"),
+        ("if request['id'] == 15: os._exit(1)", 0, "Holds"),
         ("print(json.dumps({'id': max(1, request['id'] - 1), **answer}), flush=True)", 0, "Holds"),
     ])
     func `a faulty client gives no wrong verdict`(

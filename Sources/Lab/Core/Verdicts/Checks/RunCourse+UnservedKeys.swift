@@ -17,9 +17,13 @@ extension RunCourse {
         let start = max(outage.time.lowerBound, lastHeal)
         guard start < outage.time.upperBound - Self.recoveryMax else { return nil }
         let late = start + Self.recoveryMax..<outage.time.upperBound
-        let keptFailing = self.history.operations.contains {
-            $0.outcome != .ok && late.contains($0.call)
-                && $0.process < History.firstFinalReadProcess
+        let served = self.keysWritten(during: late.upperBound - Self.recoveryMax..<late.upperBound)
+        let keptFailing = self.history.operations.contains { operation in
+            guard operation.outcome != .ok, late.contains(operation.call),
+                operation.process < History.firstFinalReadProcess
+            else { return false }
+            let keys = self.history.valueSteps(of: operation).map(\.key)
+            return self.history.hasOwnWorkload || !served.isSuperset(of: keys)
         }
         guard keptFailing else { return nil }
         return Undecided(
@@ -27,5 +31,13 @@ extension RunCourse {
             "Writes to some keys failed from \(self.clock.moment(outage.time.lowerBound)) to the end of the"
                 + " load, while others succeeded. Read the members' logs, or raise duration if a shard needs more time."
         )
+    }
+
+    private func keysWritten(during time: Range<Int64>) -> Set<Symbol> {
+        let writes = self.history.operations.filter {
+            $0.kind == .values && time.contains($0.call)
+                && self.history.acknowledges($0, as: .write)
+        }
+        return Set(writes.flatMap(self.history.valueSteps).filter(\.verb.isWrite).map(\.key))
     }
 }
