@@ -2,6 +2,7 @@
 import concurrent.futures
 import contextlib
 import functools
+import itertools
 import threading
 import time
 from collections.abc import Iterator
@@ -90,7 +91,8 @@ class Hanging(Proxy):
         self.seconds = seconds
         self.has_hung = False
         self.gate = threading.Lock()
-        self.acknowledged: list[float] = []
+        # The times of the responses, each with the seconds that its client would still wait.
+        self.acknowledged: list[tuple[float, float]] = []
 
     def response(self, method: str, body: bytes, context: Any) -> bytes:
         with self.gate:
@@ -100,11 +102,13 @@ class Hanging(Proxy):
             # The canary writes with transactions, which end an outage too.
             is_write = method == "Put" or (method == "Txn" and has_put(rpc.TxnResponse.FromString(body)))
             if is_write and context.is_active():
-                self.acknowledged.append(time.monotonic())
+                self.acknowledged.append((time.monotonic(), context.time_remaining()))
         return body
 
-    def longest_gap(self) -> float:
-        return max(b - a for a, b in zip(self.acknowledged, self.acknowledged[1:], strict=False))
+    def longest_gap(self, margin: float) -> float:
+        """The longest time without a response that had `margin` seconds left to reach its client."""
+        times = [sent for sent, remaining in self.acknowledged if remaining >= margin]
+        return max(b - a for a, b in itertools.pairwise(times))
 
 
 class SilentWatches(Proxy):

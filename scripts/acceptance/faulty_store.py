@@ -16,6 +16,8 @@ PUTS = "{kind: watch, weights: {delete: 0, delete-range: 0, txn: 0}}"
 LEASES = "{kind: lease}"
 # In seconds: the proxy and the clients read the clock at different ends of a connection.
 TOLERANCE = 0.3
+# In seconds: on a busy machine, a response that is sent this close to its deadline may arrive after it.
+DELIVERY = 0.7
 
 
 @dataclasses.dataclass
@@ -64,10 +66,12 @@ def check(trial: Trial, proxy: Proxy, verdict: dict[str, Any]) -> None:
         raise AcceptanceError(verdict["sentence"])
     if isinstance(proxy, Hanging) and "harnessDelay" not in verdict["undecidedReasons"]:
         outage = max(verdict["writeOutages"], key=lambda one: one["length"])
-        length, known = outage["length"] / 1e9, proxy.longest_gap()
-        print(f"  the proxy acknowledged no write for {known:.3f} s, and the lab reports {length:.3f} s")
-        if abs(length - known) > TOLERANCE + outage["harnessDelay"] / 1e9:
-            raise AcceptanceError(f"an outage of {known:.3f} s is reported as {length:.3f} s")
+        length, least, most = outage["length"] / 1e9, proxy.longest_gap(0), proxy.longest_gap(DELIVERY)
+        comparison = f"an outage of {least:.3f} to {most:.3f} s is reported as {length:.3f} s"
+        print(f"  {comparison}")
+        tolerance = TOLERANCE + outage["harnessDelay"] / 1e9
+        if not least - tolerance <= length <= most + tolerance:
+            raise AcceptanceError(comparison)
 
 
 def main() -> None:
