@@ -47,6 +47,55 @@ import Verdicts
         #expect(try self.results(run, "1s") == [.inconclusive])
     }
 
+    @Test func `a slow first answer proves nothing about a long time without requests`() throws {
+        var run = TimedRun { time, member in
+            if member != 3 || time < 2_000 { return .write() }
+            return time < 7_000 ? .unsent : .write(after: 150)
+        }
+        try run.fault("pause n3", ["n3"], 2_000..<4_000)
+        #expect(try self.results(run, "2s") == [.inconclusive])
+    }
+
+    @Test func `the failures of a step last as long as an earlier outage that never ends`() throws {
+        var run = TimedRun { time, member in
+            time < 500
+                ? .write() : member == 1 && time < 4_200 || time > 9_000 ? .error("busy") : .unsent
+        }
+        try run.fault("slow n1 n2 1ms", ["c1>c2"], 2_000..<4_000)
+        #expect(run.course.outages[0].disruption.upperBound > 19_000 * TimedRun.millisecond)
+    }
+
+    @Test func `a follower's refusal of a write does not delay its recovery`() throws {
+        var run = TimedRun { _, _ in .unsent }
+        run.history.header = [.init("system", "toy")]
+        let key = run.history.symbols.intern("k")
+        for (index, time) in stride(from: Int64(0), to: 10_000, by: 20).enumerated() {
+            let member = Int16(index % 3)
+            let isRead = index % 2 == 0 && !(member == 2 && (2_000..<7_000).contains(time))
+            let step = isRead ? ValueStep(.read, key: key) : ValueStep(.write, key: key, value: key)
+            let call = time * TimedRun.millisecond
+            let id = run.history.invoke(
+                process: 0,
+                member: member,
+                label: 0,
+                steps: [step],
+                at: call
+            )
+            if isRead || member == 0 {
+                run.history.complete(id, with: ValueAnswer(matched: true), at: call + 1)
+            } else {
+                run.history.complete(
+                    id,
+                    outcome: .fail,
+                    error: run.history.label("not leader"),
+                    at: call + 1
+                )
+            }
+        }
+        try run.fault("pause n3", ["n3"], 2_000..<4_000)
+        #expect(try self.results(run, "2s") == [.inconclusive])
+    }
+
     @Test func `a recovery includes an outage whose first request comes after the heal`() throws {
         var run = TimedRun { time, _ in (4_010..<9_000).contains(time) ? .error("busy") : .write() }
         try run.fault("slow n1 n2 1ms", ["c1>c2"], 2_000..<4_005)

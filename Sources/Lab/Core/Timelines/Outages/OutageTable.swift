@@ -163,7 +163,9 @@ struct OutageTable {
     /// The rest of a recovery would only dilute the share of failed requests.
     private func disruption(of position: Int, recovery: Recovery?) -> Range<Int64> {
         let window = self.course.steps.window(of: position)
-        let back = self.writes[position, default: []].map(\.time.upperBound)
+        // An outage that never ends is no part of the recovery, and may have begun before the step.
+        let open = self.course.writes.outages.overlapping(window).suffix(1).filter { !$0.isClosed }
+        let back = (self.writes[position, default: []] + open).map(\.time.upperBound)
             .reduce(max(window.upperBound, recovery?.time.upperBound ?? .min), max)
         let end = min(back, self.course.steps.reach(of: position))
         let sent = self.course.requests.sent

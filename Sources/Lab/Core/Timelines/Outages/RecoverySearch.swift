@@ -70,7 +70,9 @@ struct RecoverySearch {
                     continue
                 }
                 self.requests[member]?.answered.append(load.wait(of: operation))
-            } else if servers.contains(member), load.hasFailed(operation) {
+            } else if load.hasFailed(operation) {
+                let isWrite = !history.hasEtcdAPI && history.operationClass(operation) == .write
+                guard (isWrite ? writers : servers).contains(member) else { continue }
                 self.requests[member]?.failedCalls.append(operation.call)
             }
         }
@@ -205,12 +207,15 @@ struct RecoverySearch {
         }
         let failures = requests.failedCalls.countInFront { $0 < answer?.lowerBound ?? .max }
         let lastFailure = requests.failedCalls[..<failures].last ?? .min
-        // The member had not recovered while it left that request waiting.
+        let known = max(time.lowerBound, lastFailure)
+        // The member had not recovered while it left that request waiting. A short wait may have another
+        // cause, and proves nothing about a longer time without requests.
         let waited = answer.flatMap {
-            $0.count > History.canaryInterval ? $0.upperBound - History.canaryInterval : nil
+            $0.count > max(History.canaryInterval, $0.lowerBound - known)
+                ? $0.upperBound - History.canaryInterval : nil
         }
         return Return(
-            earliest: max(time.lowerBound, lastFailure, waited ?? .min),
+            earliest: max(known, waited ?? .min),
             seen: answer?.upperBound
         )
     }
