@@ -68,6 +68,7 @@ class Run:
         self.is_interrupted = ending["interrupted"] and ending["status"] == 130
         self.timeout = (self.verdict["run"]["clientTimeout"] or 0) / 1e9
         self.stalls = [Span(*stall) for stall in ending["stalls"]]
+        self.client_stalls = [Span(record["begun"], record["time"]) for record in self.truth.events("clientStall")]
         self.lab_delays = [Span(self.time(event["time"] - event["length"]), self.time(event["time"]))
                            for event in events if event["event"] == "delay"]
         # An assessment has thousands of delays, and asks for those of each request.
@@ -113,7 +114,7 @@ class Run:
 
     def lateness_at_ends(self, span: Span, with_lab: bool = True) -> float:
         """A delay in the middle of a period does not change its measured length."""
-        delays = self.stalls + self.lab_delays if with_lab else self.stalls
+        delays = self.stalls + self.client_stalls + (self.lab_delays if with_lab else [])
         near = [delay for delay in delays if any(delay.widened(0.3).has(end) for end in span)]
         return Span(self.epoch, self.end).covered_by(near)
 

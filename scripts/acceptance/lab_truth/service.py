@@ -27,6 +27,8 @@ def steady_spans(run: Run, member: str, records: list[Document]) -> list[Span]:
 
 def defective(run: Run) -> list[Span]:
     """The periods in which a defect may have refused every request that the clients happened to send."""
+    if run.plan.defect == "applies-refused-writes":
+        return [Span(record["time"], record["time"]).widened(0.01) for record in run.truth.events("defect")]
     if run.plan.defect == "shard-needs-member":
         return [Span(record["time"], record["time"] + RETURN_TIME) for record in run.truth.events("missShard")]
     return [Span(record["time"], run.end) for record in run.truth.events("missShard", "locked")[:1]]

@@ -6,10 +6,14 @@ import sys
 
 from .shared import ADDRESS, HABITS, PORT, encode, note, true_time
 
+# An answer that takes longer from the member to the lab was held up by the machine.
+DELIVERY_MAX = 0.02
+
 
 class Client:
     def __init__(self) -> None:
         self.connections: dict[str, socket.socket] = {}
+        self.answered = 0.0
 
     def exchange(self, address: str, request: dict, deadline: float) -> dict:
         connection = self.connections.pop(address, None)
@@ -39,11 +43,13 @@ class Client:
     def perform(self, request: dict) -> dict:
         begun = true_time()
         deadline = begun + request["timeout"]
+        self.answered = begun
         if request["op"] == "open":
             return {"outcome": "ok", "operations": ["role", "txn"], "fields": ["member"] if HABITS["namesServer"] else []}
         answer = self.exchange(ADDRESS, request, deadline)
         if "to" in answer and HABITS["client"] != "keeps-to-member":
             answer = self.exchange(answer["to"], request, deadline)
+        self.answered = true_time()
         if request["op"] != "role":
             note("request", process=os.getpid(), begun=begun, request=request, answer=answer)
         # The checker of an own workload gets only this field.
@@ -56,6 +62,8 @@ def main() -> None:
         request = json.loads(line)
         sys.stdout.buffer.write(encode({**client.perform(request), "id": request["id"]}))
         sys.stdout.buffer.flush()
+        if true_time() - client.answered > DELIVERY_MAX:
+            note("clientStall", begun=client.answered)
 
 
 if __name__ == "__main__":
