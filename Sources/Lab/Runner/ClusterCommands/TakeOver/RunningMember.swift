@@ -6,24 +6,28 @@ import Supervision
 
 /// A member as another unit runs it, described so that a rendered unit runs it in the same way.
 struct RunningMember: Sendable {
-    /// The settings that are not for a member with data.
-    private static let startFlags = [
-        "discovery", "discovery-srv", "discovery-srv-name", "discovery-fallback", "discovery-proxy",
-        "force-new-cluster",
+    /// The variables that are no flags, and that etcd or Go's runtime reads.
+    private static let keptVariables = [
+        "ETCD_UNSUPPORTED_ARCH", "ETCD_VERIFY", "GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT",
+        "GOTRACEBACK",
     ]
-    private static let goVariables = ["GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "GOTRACEBACK"]
 
     /// It has the former `unit`, and always a `store`.
     private(set) var member: ResolvedMember
     let process: FormerUnit.Process
     let settings: StoreSettings
+    /// The names of its variables `ETCD_…` that the store does not read, and that may be secrets of other programs.
+    private let unusedVariables: [String]
 
     init(_ described: ResolvedMember, on shell: HostShell) async throws {
         let unit = FormerUnit(of: described, on: shell)
         let process = try await unit.process()
         let (settings, variables) = Self.settings(of: process)
         (self.member, self.process, self.settings) = (described, process, settings)
-        self.member.environment = variables
+        self.member.environment = variables.filter { Self.keptVariables.contains($0.name) }
+        self.unusedVariables = variables.map(\.name).filter {
+            $0.hasPrefix("ETCD_") && !Self.keptVariables.contains($0)
+        }
         self.member.store = try? MemberStore(
             binary: process.program,
             kind: nil,
@@ -33,9 +37,9 @@ struct RunningMember: Sendable {
         try self.readURLs()
         let data = settings.flags["data-dir"] ?? "\(described.name).etcd"
         self.member.dataDirectory = StoreBinary.absolute(data, in: process.directory)
-        let omitted = Self.startFlags + ClusterSpec.derivedFlags.map(\.flag)
+        let derived = ClusterSpec.derivedFlags.map(\.flag)
         self.member.extraFlags = settings.flags.sorted { $0.key < $1.key }
-            .filter { !omitted.contains($0.key) }
+            .filter { !derived.contains($0.key) && !Self.isOnlyForStart($0.key) }
             .map { name, value in
                 // The rendered unit has another working directory.
                 let isPath = (name.hasSuffix("-file") || name.hasSuffix("-dir")) && !value.isEmpty
@@ -47,10 +51,18 @@ struct RunningMember: Sendable {
         try await self.checkStorage(of: unit)
     }
 
+    /// Whether a flag is not for a member with data; those of the discovery include a password.
+    private static func isOnlyForStart(_ flag: String) -> Bool {
+        flag.hasPrefix("discovery") || flag == "force-new-cluster"
+    }
+
     /// The sentences about settings that the rendered unit lacks.
     var notes: [String] {
-        var notes = Self.startFlags.filter { self.settings.flags[$0] != nil }.map {
+        var notes = self.settings.flags.keys.filter(Self.isOnlyForStart).sorted().map {
             "note: \(self.member.name) loses the setting \($0), which is not for a member with data"
+        }
+        notes += self.unusedVariables.map {
+            "note: \(self.member.name) loses the variable \($0), which the store does not read"
         }
         if !self.process.dropIns.isEmpty {
             notes.append(
@@ -60,20 +72,20 @@ struct RunningMember: Sendable {
         return notes
     }
 
-    /// The variables that stand for documented flags become flags, which upgrades can check and rename.
+    /// The variables that stand for flags become flags, which upgrades can check and rename; also returns the others.
     private static func settings(
         of process: FormerUnit.Process
     ) -> (StoreSettings, [EnvironmentVariable]) {
         var settings = StoreSettings(arguments: process.arguments)
         var variables: [EnvironmentVariable] = []
-        let documented = process.help.matches(of: /--([a-z0-9-]+)/).map { String($0.1) }
-        let flags = documented + ClusterSpec.derivedFlags.map(\.flag) + Self.startFlags
         for entry in process.environment.sorted() {
             let parts = entry.split(separator: "=", maxSplits: 1).map(String.init)
             guard parts.count == 2 else { continue }
-            if let flag = flags.first(where: { ResolvedMember.variable(for: $0) == parts[0] }) {
+            if let flag = process.variableFlags.first(where: {
+                ResolvedMember.variable(for: $0) == parts[0]
+            }) {
                 settings.add(ServerFlag(flag, parts[1]))
-            } else if parts[0].hasPrefix("ETCD_") || Self.goVariables.contains(parts[0]) {
+            } else {
                 variables.append(EnvironmentVariable(parts[0], parts[1]))
             }
         }

@@ -21,9 +21,12 @@ package struct FormerUnit: Sendable {
         /// As `NAME=VALUE`.
         package var environment: [String] { self.words("environment") }
         package var program: String { self.line("program") }
-        /// The outputs of `--version` and `--help`.
+        /// The output of `--version`.
         package var version: String { self.values["version"] ?? "" }
-        package var help: String { self.values["help"] ?? "" }
+        /// The flags that its program has for its variables `ETCD_…`.
+        package var variableFlags: [String] {
+            (self.values["flags"] ?? "").split(separator: "\n").map(String.init)
+        }
         package var directory: String { self.line("directory") }
         package var user: String { self.line("user") }
         package var group: String { self.line("group") }
@@ -66,7 +69,11 @@ package struct FormerUnit: Sendable {
             word command <"$process/cmdline"
             word environment <"$process/environ"
             "$program" --version 2>&1 </dev/null | word version
-            "$program" --help 2>&1 </dev/null | word help
+            # The help omits some flags. An empty value is either invalid or harmless beside --version.
+            tr '\\0' '\\n' <"$process/environ" | sed -n 's/^ETCD_\\([A-Z0-9_]*\\)=.*/\\1/p' | tr A-Z_ a-z- |
+                while read -r flag; do
+                    "$program" --version "--$flag=" 2>&1 </dev/null | grep -q 'provided but not defined' || echo "$flag"
+                done | word flags
             readlink "$process/cwd" | word directory
             getent passwd "$(awk '/^Uid:/ { print $3 }' "$process/status")" | cut -d: -f1 | word user
             getent group "$(awk '/^Gid:/ { print $3 }' "$process/status")" | cut -d: -f1 | word group
