@@ -1,7 +1,7 @@
-import YAMLFiles
-package import Basics
+import Basics
 package import ClusterModel
 import Platform
+import YAMLFiles
 
 /// A cluster file resolved for looking at, not for starting.
 ///
@@ -93,19 +93,5 @@ package final class ClusterPreview: Sendable {
             )
         }
         return notes
-    }
-}
-
-extension ResolvedCluster {
-    /// The cluster as a cluster file in which nothing is left to derive.
-    ///
-    /// Reading it back and resolving it gives this very cluster again.
-    package var document: JSONText { ClusterDescription.cluster.document(self) }
-
-    /// The document for several operators, each of whom has a state directory of their own.
-    package var sharedDocument: JSONText {
-        var document = self.document
-        document["stateDirectory"] = .null
-        return document
     }
 }

@@ -33,6 +33,6 @@ struct ConfigCommand: AsyncParsableCommand {
         }
         let isDefault = cluster.stateDirectory == ClusterCatalog().directory(of: cluster.name).path
         let isShared = isDefault && !cluster.members.contains(where: \.isLocal)
-        print((isShared ? cluster.sharedDocument : cluster.document).yaml, terminator: "")
+        print(cluster.editableDocument(isForOthers: isShared).yaml, terminator: "")
     }
 }
