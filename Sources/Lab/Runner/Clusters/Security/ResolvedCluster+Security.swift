@@ -52,8 +52,8 @@ extension ResolvedCluster {
                 ServerFlag(port.flag("client-cert-auth"), "true"),
             ]
         }
-        // A slow hash does nothing for a password of 128 random bits, and would count as an outage.
-        if self.users != nil, member.setting("bcrypt-cost") == nil {
+        // In a test, a slow hash would count as an outage. Lasting units may get users with weak passwords.
+        if self.users != nil, !self.hasLastingUnits, member.setting("bcrypt-cost") == nil {
             flags.append(ServerFlag("bcrypt-cost", "4"))
         }
         return flags
