@@ -181,6 +181,7 @@ let package = Package(
         core("Lab/Core/Checkers", ["Basics", "Histories"]),
         core("Lab/Core/Faults", ["Basics"]),
         core("Lab/Core/ClusterModel", ["Basics", "Faults"]),
+        core("Lab/Core/Planning"),
         core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
         // From a history to its typed events, its times, its verdict and the advice.
@@ -267,7 +268,7 @@ let package = Package(
             "Lab/Runner/Clusters",
             [
                 "Basics", "ClusterModel", "Disks", "Faults", "Histories", "LabPlatform", "PKI",
-                "Platform", "TerminalText", "TLS", "Tracing", "YAMLFiles", yams,
+                "Planning", "Platform", "TerminalText", "TLS", "Tracing", "YAMLFiles", yams,
             ]
         ),
         edge("Lab/Runner/YAMLFiles", ["Basics", "Faults", "Platform", "YAMLChecks", yams]),
@@ -364,15 +365,15 @@ let package = Package(
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "EtcdClient",
                 "Faults", "GRPCTransport", "Histories", "HTTP", "LabEvents", "LabPlatform",
-                "Launchers", "Platform", "TerminalText", "TLS", "YAMLFiles",
+                "Launchers", "Planning", "Platform", "TerminalText", "TLS", "YAMLFiles",
             ] + nio
         ),
         unoptimised(
             "Lab/Runner/ClusterCommands",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "Diagnostics", "Disks", "EtcdAPI",
-                "Faults", "LabEvents", "LabPlatform", "Launchers", "LogFiles", "Platform",
-                "Supervision", "TerminalText", "TLS", "YAMLFiles",
+                "Faults", "LabEvents", "LabPlatform", "Launchers", "LogFiles", "Planning",
+                "Platform", "Supervision", "TerminalText", "TLS", "YAMLFiles",
             ]
         ),
         edge(
@@ -530,6 +531,7 @@ let package = Package(
             ],
             exclude: ["declared-exits.jsonl", "own-workload.jsonl", "wording.txt"]
         ),
+        tests("Lab/Core/PlanningTests", ["Basics", "Planning"]),
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
         tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),

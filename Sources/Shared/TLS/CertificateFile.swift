@@ -31,8 +31,8 @@ package struct CertificateFile: Sendable {
         self.certificates.contains { $0.encoding == other.certificates[0].encoding }
     }
 
-    /// Whether the first certificate of another file has signed its own first one.
+    /// Whether a certificate of another file has signed its own first one.
     package func isIssued(by authority: CertificateFile) -> Bool {
-        self.certificates[0].library.isSigned(by: authority.certificates[0].library)
+        authority.certificates.contains { self.certificates[0].library.isSigned(by: $0.library) }
     }
 }

@@ -26,13 +26,15 @@ package struct ClusterActions: Sendable {
         package var text: String
     }
 
-    private let directory: ClusterDirectory
-    private let consent: Consent
+    let directory: ClusterDirectory
+    let consent: Consent
 
     /// Whether the text has every probe.
     package var isVerbose = false
     /// Whether a command waits for the election that its fault causes, as suits a person but not a script.
     package var awaitsElection = false
+    /// Whether the command names its cluster, which then may lose its quorum without a question.
+    package var isClusterNamed = false
 
     package init(on directory: ClusterDirectory, consent: Consent = Consent(isGiven: false)) {
         self.directory = directory
@@ -116,73 +118,6 @@ package struct ClusterActions: Sendable {
         return FaultResult(records: [], text: try await Self.rows(pauses.woken, of: client).text)
     }
 
-    package func start(_ targets: [String], note: (String) -> Void) async throws -> MemberResult {
-        let client = try await self.directory.runningClient()
-        let names = try await client.status().members(
-            meantBy: targets,
-            whoAre: .down,
-            in: self.directory.cluster()
-        )
-        try await self.withInstalledRestart { restart in
-            for name in names { try await restart?.checkCanStart(name) }
-            try await StartedMembers(names, of: client).start().forEach(note)
-        }
-        return try await Self.rows(names, of: client)
-    }
-
-    package func stop(_ targets: [String]) async throws -> MemberResult {
-        try self.consent.requireToStop(in: self.directory)
-        let client = try await self.directory.runningClient()
-        let cluster = try self.directory.cluster()
-        let names = try await client.processes(meantBy: targets, in: cluster)
-        // An apiserver needs its member until it has shut down.
-        let components = (cluster?.componentNames ?? []).reversed().filter(names.contains)
-        try await self.directory.withHostLock {
-            _ = try await self.directory.runningClient().send(
-                .stop(members: components + names.filter { !components.contains($0) })
-            )
-        }
-        return try await Self.rows(names, of: client)
-    }
-
-    /// With `isForced`, an installed cluster may lose its quorum.
-    package func restart(
-        _ targets: [String],
-        isForced: Bool = false,
-        note: (String) -> Void
-    ) async throws -> MemberResult {
-        try self.consent.requireToStop(in: self.directory)
-        let client = try await self.directory.runningClient()
-        let names = try await client.processes(meantBy: targets, in: self.directory.cluster())
-        try await self.withInstalledRestart { restart in
-            guard var restart, names.allSatisfy({ restart.units.cluster[$0] != nil }) else {
-                return try await StartedMembers(names, of: client).restart().forEach(note)
-            }
-            restart.isForced = isForced
-            for name in names {
-                if let store = restart.units.cluster[name]?.nextStore {
-                    try await restart.upgrade(name, to: store)
-                } else {
-                    try await restart.run(name).forEach(note)
-                }
-            }
-        }
-        return try await Self.rows(names, of: client)
-    }
-
-    /// Runs `body` under the hosts' lock; its argument is nil unless the cluster is installed.
-    private func withInstalledRestart(_ body: (InstalledRestart?) async throws -> Void) async throws
-    {
-        guard self.directory.isInstalled else { return try await body(nil) }
-        try await self.directory.withHostLock {
-            // The lock may have brought a newer record, and so ended the supervisor.
-            _ = try await self.directory.runningClient()
-            try await body(
-                InstalledRestart(directory: self.directory, units: UnitStatus(of: self.directory))
-            )
-        }
-    }
-
     /// An election takes up to two timeouts, and a split vote as long again.
     private var patience: Duration {
         guard self.awaitsElection, let cluster = try? self.directory.cluster() else { return .zero }
@@ -213,7 +148,7 @@ package struct ClusterActions: Sendable {
         )
     }
 
-    private static func rows(
+    static func rows(
         _ names: [String],
         of client: ControlClient
     ) async throws -> MemberResult {

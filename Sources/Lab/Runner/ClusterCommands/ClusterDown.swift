@@ -1,8 +1,9 @@
-import Clusters
-import Launchers
 import ClusterModel
+import Clusters
 import Faults
 import LabPlatform
+import Launchers
+import Planning
 import Platform
 package import Supervision
 
@@ -170,16 +171,10 @@ package struct ClusterDown: Sendable {
         do { try await client.send(.heal(id: nil)) } catch let error as ControlError {
             if !Files.exists(self.directory.quotaAlarmPath) { throw error }
         }
-        let members = try await client.status().members
-        let running = members.filter {
-            $0.process.state.hasProcess && $0.process.hostProblem == nil
-        }
-        result.kept += members.filter { $0.process.hostProblem != nil }
+        result.kept += try await client.status().members.filter { $0.process.hostProblem != nil }
             .map { "\($0.process.member), whose host cannot be reached" }
-        for member in running.filter({ !$0.isLeader }) + running.filter(\.isLeader) {
-            try await client.send(.stop(members: [member.process.member]))
-            result.add(.stopped, ["member \(member.process.member)"])
-        }
+        let steps = try await MemberChanges(directory: self.directory, units: units).reach(.stopAll)
+        for case .stop(let names) in steps { result.add(.stopped, names.map { "member \($0)" }) }
         for host in units.hosts where !host.isLost {
             try await host.installer.stopUnits()
             guard let backups = host.backups, backups.isTimerRunning else { continue }

@@ -42,13 +42,8 @@ package enum ClusterText {
         return StoreName.text(names.joined(separator: ", "))
     }
 
-    /// The lines that precede everything else, such as those about two leaders or failing backups.
     private static func warnings(_ status: ClusterStatus) -> String {
-        var warnings = (status.conflicts ?? []) + (status.unitWarnings ?? [])
-        if let cause = status.cannotSee, self.lockout(status) == nil { warnings.append(cause) }
-        warnings += (status.backupWarning ?? "").split(separator: "\n").map(String.init)
-        if let hasNames = status.hasHostNames, !hasNames { warnings.append(HostNames.absence) }
-        return warnings.map { "warning: \($0)\n" }.joined()
+        status.warnings.map { "warning: \($0)\n" }.joined()
     }
 
     private static func security(_ status: ClusterStatus) -> String? {
@@ -204,8 +199,9 @@ package enum ClusterText {
     private static func lockout(_ status: ClusterStatus) -> String? {
         guard let refusal = status.members.compactMap(self.refusal).first else { return nil }
         guard refusal == .authFailed else {
+            let advice = (try? ClusterDirectory(path: status.directory).cluster())?.loginAdvice
             return "authentication is enabled, and the lab has no login that may read the status;"
-                + " run ternctl --user root auth disable, or use a new cluster with \"users: auto\""
+                + " run ternctl --user root auth disable\(advice.map { ", or \($0)" } ?? "")"
         }
         let isInstalled = ClusterDirectory(path: status.directory).isInstalled
         return "the root password has changed since the cluster started; write the new one to"

@@ -155,6 +155,7 @@ package struct ClusterUp: Sendable {
             hadData = hadData || units.contains { $0.occupiedPath != nil }
             try cluster.checkOwnership(of: units, recorded: previous)
             try await cluster.checkNewWALDirectories()
+            if self.request.installs { try await InstalledUnits(cluster).checkMembersCanEnter() }
             try cluster.checkStorageIsUnshared(in: self.catalog)
             if units.contains(where: \.isActive) {
                 // Members that were running before keep running after a failure.
@@ -300,6 +301,7 @@ package struct ClusterUp: Sendable {
             directory: directory,
             timeout: self.timeout,
             timeoutAdvice: Self.advice,
+            startsStopped: !self.request.installs,
             progress: self.progress
         ).run()
     }
@@ -310,7 +312,7 @@ package struct ClusterUp: Sendable {
     ) async throws {
         guard let pending = cluster?.pendingOperation else { return }
         let active = try await directory.client.status().activeFaults
-        guard !active.contains(where: { $0.fault == pending.fault }) else { return }
+        guard !active.contains(where: { $0.fault.kind == pending.fault.kind }) else { return }
         self.progress("resuming the interrupted operation: \(pending.fault)")
         do { try await directory.client.send(.resume) } catch let error as ControlError {
             self.progress("warning: \(error)")

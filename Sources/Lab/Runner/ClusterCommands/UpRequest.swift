@@ -1,6 +1,7 @@
 import Basics
 package import ClusterModel
 package import Clusters
+import Launchers
 import Platform
 package import Supervision
 
@@ -274,6 +275,30 @@ package struct UpRequest: Sendable {
     package static func refreshCluster(meantBy word: String) async throws {
         let catalog = ClusterCatalog()
         try await (try? UpRequest(word, nil, nil, catalog).directory(in: catalog))?.refresh()
+    }
+
+    /// The directory of the cluster with a file's name, after a look at the file's own hosts.
+    ///
+    /// With `needsSameHosts`, it throws if that cluster has none of them.
+    package static func findCluster(
+        describedBy word: String,
+        launcher: Launcher? = nil,
+        needsSameHosts: Bool = false
+    ) async throws -> ClusterDirectory {
+        let catalog = ClusterCatalog()
+        var request = try UpRequest(word, nil, nil, catalog)
+        if case .spec(let spec) = request.definition {
+            request.definition = .spec(spec.launched(by: launcher ?? spec.launcher))
+        }
+        let directory = try request.directory(in: catalog)
+        let described = request.describedCluster(in: directory)
+        try await directory.refresh(describedAs: described)
+        if needsSameHosts, let described, let known = try directory.cluster(),
+            !known.sharesHost(with: described)
+        {
+            throw ClusterDirectory.namesake(described, of: known)
+        }
+        return directory
     }
 
     /// The same request for the cluster as it is on record, whatever a file says.

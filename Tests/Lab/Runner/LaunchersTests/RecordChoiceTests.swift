@@ -48,10 +48,21 @@ import Testing
         #expect(ClusterRecord.newest(on: [old, new, new], cached: old) == new)
     }
 
+    @Test func `a cluster on other hosts is no later installation`() {
+        var elsewhere = self.first.cluster
+        for index in elsewhere.members.indices { elsewhere.members[index].host += "-staging" }
+        func record(after previous: ClusterRecord?) -> ClusterRecord {
+            ClusterRecord(elsewhere, hasServed: true, after: previous, by: "b")
+        }
+        #expect(record(after: nil).isOfOtherCluster(than: self.first))
+        #expect(!record(after: self.first).isOfOtherCluster(than: self.first))
+        #expect(!self.record(after: nil, by: "b").isOfOtherCluster(than: self.first))
+    }
+
     @Test func `a damaged record counts as missing, and a later format is refused`() throws {
         #expect(try ClusterRecord(content: Array(#"{"format": 1, "clu"#.utf8), on: "host1") == nil)
         #expect(throws: ClustersError.self) {
-            try ClusterRecord(content: Array(#"{"format": 2}"#.utf8), on: "host1")
+            try ClusterRecord(content: Array(#"{"format": 3}"#.utf8), on: "host1")
         }
     }
 }

@@ -3,6 +3,7 @@ import ClusterModel
 import Clusters
 import LabPlatform
 import Launchers
+import Planning
 import Platform
 import Supervision
 
@@ -22,11 +23,6 @@ struct UnitHandOver: Sendable {
         let shell: HostShell
         let former: ResolvedMember
         let rendered: ResolvedMember
-    }
-
-    /// The order of the moves, so that there is only one election.
-    private enum Standing: Comparable {
-        case down, follower, leader
     }
 
     private let cluster: ResolvedCluster
@@ -106,57 +102,77 @@ struct UnitHandOver: Sendable {
         from old: KeyPath<Place, ResolvedMember>,
         to new: KeyPath<Place, ResolvedMember>
     ) async throws {
-        var remaining = self.places
-        while !remaining.isEmpty {
-            var standings: [Standing] = []
-            for place in remaining {
-                standings.append(await self.standing(of: place[keyPath: old]))
-            }
-            let standing = standings.min() ?? .down
-            let place = remaining.remove(at: standings.firstIndex(of: standing) ?? 0)
-            let (stopped, started) = (
-                self.cluster.unitName(of: place[keyPath: old]),
-                self.cluster.unitName(of: place[keyPath: new])
+        var names: [String] = []
+        for place in self.places {
+            let state = try await self.state(of: place[keyPath: old], on: place.shell)
+            if state == "inactive", await self.direct.serves(place[keyPath: new]) { continue }
+            names.append(place.rendered.name)
+        }
+        let reconciler = Reconciler(observe: self.observation) { step in
+            guard case .restart(let restart) = step,
+                let place = self.places.first(where: { $0.rendered.name == restart.member })
+            else { return }
+            try await self.move(
+                from: place[keyPath: old],
+                to: place[keyPath: new],
+                on: place.shell,
+                awaitsService: restart.awaitsService && !self.isForced
             )
-            // A unit that is active has served, and may do so although the lab cannot ask it.
-            let state = try await self.property("ActiveState", of: stopped, on: place.shell)
-            let mayServe =
-                state == "active" && standings.count(where: { $0 == .down }) > 1
-                || standing != .down
-            if mayServe, state != "inactive", !self.isForced {
-                try await self.checkOthersServe(besides: place)
-            }
-            self.progress("moving \(place.rendered.name) from \(stopped) to \(started)")
-            let script = """
-                systemctl $manager stop \(ShellWord.quoted(stopped)) 2>/dev/null || true
-                systemctl $manager reset-failed \(ShellWord.line([stopped, started])) 2>/dev/null || true
-                systemctl $manager start --no-block \(ShellWord.quoted(started))
-                """
-            try await place.shell.run(script, for: "starting \(started)", within: .seconds(900))
-            // Without a quorum, no member can serve before the next has started too.
-            if self.isForced || standings.count(where: { $0 == .down }) > 1 { continue }
-            try await self.awaitService(of: place[keyPath: new], under: started, on: place.shell)
+        }
+        do {
+            try await reconciler.reach(.restart(names, self.isForced ? .forced : .ifUnavoidable))
+        } catch PlanRefusal.quorum(let name, let shortfall) {
+            throw ControlError(
+                "only \(shortfall.available) of \(shortfall.voters) voters would serve the lab, so \(name) was not stopped; repair"
+                    + " the others and run the command again, or give up with tern units uninstall \(self.cluster.name) --hand-back --force"
+            )
         }
     }
 
-    private func standing(of member: ResolvedMember) async -> Standing {
-        guard await self.direct.serves(member) else { return .down }
-        return await self.direct.leads(member) ? .leader : .follower
+    private func move(
+        from old: ResolvedMember,
+        to new: ResolvedMember,
+        on shell: HostShell,
+        awaitsService: Bool
+    ) async throws {
+        let (stopped, started) = (self.cluster.unitName(of: old), self.cluster.unitName(of: new))
+        self.progress("moving \(new.name) from \(stopped) to \(started)")
+        let script = """
+            systemctl $manager stop \(ShellWord.quoted(stopped)) 2>/dev/null || true
+            systemctl $manager reset-failed \(ShellWord.line([stopped, started])) 2>/dev/null || true
+            systemctl $manager start --no-block \(ShellWord.quoted(started))
+            """
+        try await shell.run(script, for: "starting \(started)", within: .seconds(900))
+        if awaitsService { try await self.awaitService(of: new, under: started, on: shell) }
     }
 
-    private func checkOthersServe(besides moving: Place) async throws {
-        for place in self.places where place.rendered.name != moving.rendered.name {
-            let serves = await pollUntil(within: .seconds(10)) {
-                if await self.direct.serves(place.rendered) { return true }
-                return await self.direct.serves(place.former)
-            }
-            guard serves else {
-                throw ControlError(
-                    "\(place.rendered.name) does not serve the lab, so \(moving.rendered.name) was not stopped; repair that and"
-                        + " run the command again, or give up with tern units uninstall \(self.cluster.name) --hand-back --force"
-                )
-            }
+    /// No supervisor knows both units of a member, so this asks the members and their hosts itself.
+    private func observation() async throws -> ObservedCluster {
+        var observation = self.cluster.healthyObservation
+        observation.change(self.cluster.members.map(\.name)) {
+            ($0.process, $0.service) = (.unknown, .unknown)
         }
+        for place in self.places {
+            let service = try await self.service(at: place)
+            observation.change([place.rendered.name]) { $0.service = service }
+        }
+        return observation
+    }
+
+    private func service(at place: Place) async throws -> ObservedCluster.Service {
+        for member in [place.rendered, place.former] where await self.direct.serves(member) {
+            return await self.direct.leads(member) ? .leader : .follower
+        }
+        // A unit that is active has served, and may do so although the lab cannot ask it.
+        for member in [place.rendered, place.former]
+        where try await self.state(of: member, on: place.shell) == "active" {
+            return .unknown
+        }
+        return .down
+    }
+
+    private func state(of member: ResolvedMember, on shell: HostShell) async throws -> String {
+        try await self.property("ActiveState", of: self.cluster.unitName(of: member), on: shell)
     }
 
     private func awaitService(

@@ -3,6 +3,7 @@ import Clusters
 import Faults
 import LabPlatform
 import Launchers
+import Planning
 import Supervision
 
 /// Makes a supervised cluster run as its record says.
@@ -14,6 +15,8 @@ struct Convergence: Sendable {
     let timeout: Duration
     /// What to do when the time is over.
     let timeoutAdvice: String
+    /// Whether it also starts the members that an operator has stopped.
+    let startsStopped: Bool
     let progress: @Sendable (String) -> Void
 
     private var client: ControlClient { self.directory.client }
@@ -27,21 +30,21 @@ struct Convergence: Sendable {
         try await self.directory.convergeUnits(of: units.cluster, on: units.hosts).forEach(
             self.progress
         )
-        let obstacles: [String]
         do {
             let peers = PeerChange(directory: self.directory, progress: self.progress)
-            if try await peers.complete(units, timeout: self.timeout) {
+            if try await peers.complete(
+                with: self.changes(units),
+                startsStopped: self.startsStopped
+            ) {
                 units = try await UnitStatus(of: self.directory, isBrief: false)
             }
-            obstacles = try await self.startMembers(units)
+            try await self.startMembers(units)
         } catch {
             // Backups matter most when a member fails to start.
             try? await self.startTimers(units)
             throw error
         }
         try await self.startTimers(units)
-        if let loss = units.loss { throw ControlError(loss) }
-        if let obstacle = obstacles.first { throw ControlError(obstacle) }
         try await self.restartOutdatedMembers(units)
         for host in units.hosts { try await host.installer.writePassword() }
     }
@@ -54,12 +57,12 @@ struct Convergence: Sendable {
     private func checkCanBegin(_ units: UnitStatus) async throws {
         if let pending = units.cluster.pendingOperation {
             let isRunning = try await self.client.status().activeFaults.contains {
-                $0.fault == pending.fault
+                $0.fault.kind == pending.fault.kind
             }
             throw ControlError(
                 isRunning
                     ? "\(pending.fault) is in progress; retry when it has finished"
-                    : "\(pending.fault) has failed; remove the cause and retry, or \(units.cluster.restoreAdvice)"
+                    : "\(pending.fault) has failed; remove the cause and retry, or \(units.cluster.advice(for: .restoreBackup))"
             )
         }
         if let unknown = units.hosts.first(where: { $0.failure != nil && !$0.isLost }) {
@@ -67,74 +70,45 @@ struct Convergence: Sendable {
         }
     }
 
-    /// Returns a sentence for each member that stays down because its release does not fit.
-    private func startMembers(_ units: UnitStatus) async throws -> [String] {
-        let status = try await self.client.status()
-        var unusable = units.unusableMembers
-        var obstacles: [String] = []
-        for process in status.processes where !process.state.hasProcess {
-            guard let obstacle = units.releaseObstacle(to: process.member, in: status) else {
-                continue
-            }
-            unusable.append(process.member)
-            obstacles.append(obstacle)
-        }
-        // A member with old settings may listen elsewhere, so the lab does not wait for it.
-        let outdated = units.hosts.flatMap(\.outdatedMembers)
-        let processes = status.processes.filter { process in
-            let runsAsBefore = outdated.contains(process.member) && process.state == .running
-            return !unusable.contains(process.member) && !runsAsBefore
-        }
-        guard !processes.isEmpty else { return obstacles }
-        let down = processes.filter { !$0.state.hasProcess }.map(\.member)
-        if !down.isEmpty { self.progress("starting \(down.joined(separator: ", "))") }
-        let names = processes.map(\.member)
-        guard unusable.isEmpty || units.cluster.hasQuorum(without: unusable) else {
-            try await self.client.send(.start(members: names))
-            return obstacles
-        }
-        // Old settings may be what keeps a member from becoming ready.
-        let starting = processes.filter { $0.state == .starting }.map(\.member)
-        let stuck = units.hosts.flatMap(\.membersToRestart).filter(starting.contains)
-        if !stuck.isEmpty { try await self.client.send(.restart(members: stuck)) }
-        try await StartedMembers(names, of: self.client)
-            .start(within: self.timeout, advice: self.timeoutAdvice)
-            .forEach(self.progress)
-        return obstacles
-    }
-
-    /// Restarts them one at a time.
-    ///
-    /// The leader goes last, so that there is only one election.
-    private func restartOutdatedMembers(_ before: UnitStatus) async throws {
-        guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
-        let units = try await UnitStatus(of: self.directory)
-        let outdated = units.hosts.flatMap(\.membersToRestart)
-        let restart = InstalledRestart(
+    private func changes(_ units: UnitStatus) -> MemberChanges {
+        MemberChanges(
             directory: self.directory,
             units: units,
-            timeout: self.timeout
+            timeout: self.timeout,
+            timeoutAdvice: self.timeoutAdvice,
+            progress: self.progress
         )
+    }
+
+    private func startMembers(_ units: UnitStatus) async throws {
+        var changes = self.changes(units)
+        changes.announcesStarts = true
+        try await changes.reach(.startAll(includingStopped: self.startsStopped))
+    }
+
+    private func restartOutdatedMembers(_ before: UnitStatus) async throws {
+        guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
+        let changes = self.changes(try await UnitStatus(of: self.directory))
         try await pollUntil(within: .seconds(5)) { try await !self.client.status().leader.isEmpty }
-        let leader = try await self.client.status().leader
-        for name in outdated.filter({ $0 != leader }) + outdated.filter({ $0 == leader })
-        where units.cluster.hasQuorum(without: [name]) {
-            try await restart.checkCanSpare(name)
+        try await changes.reach(.restart(changes.units.hosts.flatMap(\.membersToRestart), .never)) {
+            name in
             self.progress("restarting \(name) with its new settings")
-            do {
-                try await restart.runUnchecked(name).forEach(self.progress)
-            } catch let error as ControlError {
-                // The lock expires while this machine is suspended.
-                if (try? await UnitStatus(of: self.directory))?.isOvertaken == true {
-                    throw ControlError(
-                        "another operator took over during the restart of \(name); see their settings with tern config \(units.cluster.name)"
-                    )
-                }
-                throw ControlError(
-                    "\(error). No other member was stopped, but their units have the same settings:"
-                        + " correct the cluster file, and apply it again"
-                )
+            do { try await changes.restartAndWait(name) } catch let error as ControlError {
+                throw await self.explained(error, ofRestarting: name)
             }
         }
+    }
+
+    private func explained(_ error: ControlError, ofRestarting name: String) async -> ControlError {
+        // The lock expires while this machine is suspended.
+        if let units = try? await UnitStatus(of: self.directory), units.isOvertaken {
+            return ControlError(
+                "another operator took over during the restart of \(name); see their settings with tern config \(units.cluster.name)"
+            )
+        }
+        return ControlError(
+            "\(error). No other member was stopped, but their units have the same settings:"
+                + " correct the cluster file, and apply it again"
+        )
     }
 }

@@ -30,6 +30,27 @@ package struct InstalledUnits: Sendable {
                 exitCode: 64
             )
         }
+        let members = self.cluster.members + self.cluster.original.members
+        if let member = members.first(where: \.forcesNewCluster), !self.cluster.hasForeignUnits {
+            throw ControlError(
+                "cannot install cluster \(self.cluster.name): \(member.name) has force-new-cluster, with which each start"
+                    + " would split it off; remove that setting, and recover with tern force-new-cluster NAME if needed",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Throws if a member's account could not reach its directories.
+    func checkMembersCanEnter() async throws {
+        let obstacles = try await self.onEachHost { installer -> String? in
+            for member in installer.members {
+                if let obstacle = try await installer.obstacleToEntering(member) { return obstacle }
+            }
+            return nil
+        }
+        if let obstacle = obstacles.compactMap(\.self).first {
+            throw ControlError("\(obstacle); nothing was changed", exitCode: 64)
+        }
     }
 
     /// Writes the units that `directory` holds, with certificates and binaries, and enables them.
@@ -150,5 +171,14 @@ package struct InstalledUnits: Sendable {
             }
         }
         return differences
+    }
+}
+
+extension ResolvedMember {
+    fileprivate var forcesNewCluster: Bool {
+        let name = "force-new-cluster"
+        let variables = self.environment.filter { $0.name == Self.variable(for: name) }
+        return (self.extraFlags + variables.map { ServerFlag(name, $0.value) })
+            .contains { $0.name == name && $0.isOn }
     }
 }

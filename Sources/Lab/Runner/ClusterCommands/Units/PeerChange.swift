@@ -4,6 +4,7 @@ import Clusters
 import Faults
 import LabPlatform
 import Launchers
+import Planning
 import Supervision
 
 /// Gives an installed cluster the new peer URLs of its file.
@@ -77,8 +78,9 @@ struct PeerChange: Sendable {
             )
         }
         // Those that are down move first, and serve when the others move.
-        let available = voters.count { serving.contains($0) || names.contains($0) }
-        return !names.contains(where: serving.contains) || (available - 1) * 2 > voters.count
+        var later = old.healthyObservation
+        later.change(voters.filter { !(serving + names).contains($0) }) { $0.service = .down }
+        return names.filter(serving.contains).allSatisfy { later.shortfall(without: [$0]) == nil }
     }
 
     /// No member has served, so their files hold nothing but the wrong URLs.
@@ -103,15 +105,13 @@ struct PeerChange: Sendable {
     }
 
     /// Carries out what the record has of the change; returns whether there was anything.
-    func complete(_ units: UnitStatus, timeout: Duration) async throws -> Bool {
-        let cluster = units.cluster
+    func complete(with changes: MemberChanges, startsStopped: Bool) async throws -> Bool {
+        let (units, cluster) = (changes.units, changes.units.cluster)
         let usable = cluster.members.filter { !units.unusableMembers.contains($0.name) }
         guard usable.contains(where: { $0.formerPeerURL != nil }) else { return false }
         guard let agreed = cluster.rebuildsWithout else {
-            try await self.move(
-                usable,
-                with: InstalledRestart(directory: self.directory, units: units, timeout: timeout)
-            )
+            let stopped = startsStopped ? [] : units.hosts.flatMap(\.stoppedMembers)
+            try await self.move(usable.filter { !stopped.contains($0.name) }, with: changes)
             return true
         }
         if let name = units.unusableMembers.first(where: { !agreed.contains($0) }) {
@@ -120,7 +120,9 @@ struct PeerChange: Sendable {
                     + " go on without it with tern units install \(cluster.name)"
             )
         }
-        guard units.lostMembers.isEmpty else { throw ControlError(units.loss ?? "") }
+        guard units.lostMembers.isEmpty else {
+            throw ControlError(units.loss(in: try await self.directory.client.status()) ?? "")
+        }
         let record = try await Rebuild(directory: self.directory, progress: self.progress).run(
             from: usable,
             of: units
@@ -129,8 +131,8 @@ struct PeerChange: Sendable {
         return true
     }
 
-    private func move(_ members: [ResolvedMember], with restart: InstalledRestart) async throws {
-        let (client, name) = (self.directory.client, restart.units.cluster.name)
+    private func move(_ members: [ResolvedMember], with changes: MemberChanges) async throws {
+        let (client, name) = (self.directory.client, changes.units.cluster.name)
         let unmoved = members.filter { $0.formerPeerURL == nil }.map(\.name)
         if !unmoved.isEmpty { try await client.send(.start(members: unmoved)) }
         guard
@@ -141,21 +143,14 @@ struct PeerChange: Sendable {
                     ?? "the cluster has no quorum for the new peer URLs; rebuild it with tern units install \(name)"
             )
         }
-        let status = try await client.status()
         let moved = members.filter { $0.formerPeerURL != nil }
-        // Members that are down go first, and the leader last.
-        let down = moved.filter { status[$0.name]?.lag == nil }
-        let up = moved.filter { !down.contains($0) }
-        for member in down + up.filter({ $0.name != status.leader })
-            + up.filter({ $0.name == status.leader })
-        {
-            try await restart.checkCanStart(member.name)
-            try await restart.checkCanSpare(member.name)
-            self.progress("moving \(member.name) to \(member.advertisePeerURL)")
+        try await changes.reach(.restart(moved.map(\.name), .ifUnavoidable)) { name in
+            let url = changes.units.cluster[name].map { "\($0.advertisePeerURL)" } ?? ""
+            self.progress("moving \(name) to \(url)")
             // A leader hands over while the others can still reach it.
-            try await client.send(.stop(members: [member.name]))
-            try await client.perform(Fault(.updateMember, .updateMember(.member(member.name))))
-            try await restart.runUnchecked(member.name).forEach(self.progress)
+            try await client.send(.stop(members: [name]))
+            try await client.perform(Fault(.updateMember, .updateMember(.member(name))))
+            try await changes.restartAndWait(name)
         }
     }
 }

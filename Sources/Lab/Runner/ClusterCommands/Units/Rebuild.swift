@@ -2,6 +2,7 @@ import ClusterModel
 import Clusters
 import Faults
 import Launchers
+import Planning
 import Platform
 import Supervision
 
@@ -67,6 +68,12 @@ struct Rebuild: Sendable {
         }
         let status = try await client.status()
         let lost = units.lostMembers.map(\.name)
+        if let name = units.observation(with: status).membersBeyondControl.first {
+            throw ControlError(
+                "\(name) answers and ssh does not reach its host, so it could go on as a second cluster; retry when"
+                    + " ssh works again, or stop it by other means"
+            )
+        }
         guard isForced || lost.isEmpty else {
             throw ControlError(
                 "the hosts of \(lost.joined(separator: ", ")) cannot be reached, and those members may still serve; retry"

@@ -2,9 +2,10 @@ import ClusterModel
 import Clusters
 import Faults
 import Launchers
+import Planning
 import Platform
-import TLS
 package import Supervision
+import TLS
 
 /// The part of a status that comes from the hosts' systemd and disks, and not from the supervisor.
 struct UnitStatus: Sendable {
@@ -60,20 +61,37 @@ struct UnitStatus: Sendable {
             + " otherwise run tern restore FILE -c \(name) with a backup"
     }
 
+    /// The facts of the hosts, together with those of the supervisor.
+    func observation(with status: ClusterStatus) -> ObservedCluster {
+        var observation = ObservedCluster(of: self.cluster, in: status)
+        let unfit = self.cluster.members.map(\.name).filter {
+            self.releaseObstacle(to: $0, in: status) != nil
+        }
+        observation.change(unfit) { $0.hasUnfitRelease = true }
+        observation.change(self.lostMembers.map(\.name)) { $0.isHostReachable = false }
+        observation.change(self.membersWithoutData) { $0.lacksData = true }
+        for host in self.hosts {
+            observation.change(host.outdatedMembers) { $0.settings = .outdatedWithOtherProgram }
+            observation.change(host.membersToRestart) { $0.settings = .outdated }
+            observation.change(host.stoppedMembers) { $0.wasStopped = true }
+        }
+        return observation
+    }
+
     /// A sentence about the members that cannot be started, with a remedy; nil if there are none.
-    var loss: String? {
+    func loss(in status: ClusterStatus) -> String? {
         let (empty, lost) = (self.membersWithoutData, self.lostMembers)
+        let observation = self.observation(with: status)
         let missing = "the data of \(empty.joined(separator: ", ")) is missing"
         if !lost.isEmpty {
             let hosts = Set(lost.map(\.host)).sorted()
-            let advice = self.cluster.adviceForLoss(of: hosts, besides: empty)
+            let advice = self.cluster.adviceForLostHosts(in: observation)
             let more = empty.isEmpty ? "" : ", and \(missing)"
             return "cannot reach \(hosts.joined(separator: ", "))\(more); \(advice)"
         }
         guard !empty.isEmpty else { return nil }
-        // Under its old identity, an empty member could vote for a leader that lacks acknowledged writes.
-        return
-            "\(missing); mount its disk, correct its place in the cluster file, or \(self.cluster.adviceForLostData(of: empty))"
+        let advice = self.cluster.advice(for: .forLoss(in: observation))
+        return "\(missing); mount its disk, correct its place in the cluster file, or \(advice)"
     }
 
     /// A sentence if a member's program has been replaced with one that it could not start on; otherwise nil.
@@ -117,7 +135,7 @@ struct UnitStatus: Sendable {
     }
 
     /// The warnings that concern no single host.
-    private var clusterWarnings: [String] {
+    private func clusterWarnings(in status: ClusterStatus) -> [String] {
         let name = self.cluster.name
         var warnings = self.cluster.members.filter { $0.formerPeerURL != nil }.map {
             "the store does not list the new peer URL of \($0.name) yet; complete the change with tern up \(name)"
@@ -131,7 +149,10 @@ struct UnitStatus: Sendable {
                 "the certificate \(path) of the lab's client \(expiry); replace that file"
             )
         }
-        return warnings + [self.loss].compactMap(\.self)
+        warnings += self.hosts.flatMap(\.stoppedMembers).map {
+            "\($0) was stopped with tern stop; start it with tern start \($0) -c \(name)"
+        }
+        return warnings + [self.loss(in: status)].compactMap(\.self)
     }
 
     /// The supervisor's status with the warnings of the hosts.
@@ -153,7 +174,7 @@ struct UnitStatus: Sendable {
         } else {
             status.unitWarnings =
                 self.hosts.flatMap(\.unitWarnings) + self.releaseWarnings(in: status)
-                + self.clusterWarnings
+                + self.clusterWarnings(in: status)
         }
         return status
     }

@@ -1,5 +1,6 @@
 import Basics
 package import ClusterModel
+package import Planning
 
 /// The remedies that several refusals share. None deletes data; see docs/internals/style.md.
 extension ResolvedCluster {
@@ -10,12 +11,12 @@ extension ResolvedCluster {
         return "run tern up \(self.name) and then tern upgrade @all \(option) -c \(self.name)"
     }
 
-    /// The way to go on when a majority of the voters is gone for good, as a clause.
-    package var restoreAdvice: String {
-        let ofTimer = self.backups == nil ? "" : ", such as \(self.latestBackupPath)"
-        let place = self.backups == nil || self.backsUpLocally ? "" : " from a host"
-        return "run tern restore FILE -c \(self.name), which loses the writes that FILE lacks."
-            + " Get FILE from a surviving member with ternctl snapshot save, or use a backup\(ofTimer)\(place)"
+    /// The way to give the lab a login after somebody has enabled authentication, as a clause.
+    package var loginAdvice: String {
+        guard self.isInstalled == true else { return "use a new cluster with \"users: auto\"" }
+        return
+            "write the password of root to \(ClusterSecrets(self).passwordFile), add \"users: auto\" to the"
+            + " cluster file, and install it"
     }
 
     /// The way to end the alarm NOSPACE, as a clause.
@@ -26,33 +27,57 @@ extension ResolvedCluster {
             + " tern exec -c \(name) -- ternctl alarm disarm"
     }
 
-    /// Whether a majority of the voters remains without these members.
-    package func hasQuorum(without names: [String]) -> Bool {
-        self.voters.count { !names.contains($0.name) } * 2 > self.voters.count
-    }
-
-    /// The way to go on without these hosts, as a clause.
-    ///
-    /// `unusable` members do not count for the quorum.
-    package func adviceForLoss(of hosts: [String], besides unusable: [String] = []) -> String {
-        let lost = self.members.filter { hosts.contains($0.host) }.map(\.name)
-        let retry = "retry when ssh works again"
-        guard lost.count < self.members.count, self.hasBuiltInStore, !self.hasForeignUnits else {
-            return retry
+    /// The way to go on without these hosts, as a clause, when nothing else is known.
+    package func adviceForLoss(of hosts: [String]) -> String {
+        var observation = self.healthyObservation
+        observation.change(self.members.filter { hosts.contains($0.host) }.map(\.name)) {
+            ($0.isHostReachable, $0.service) = (false, .unknown)
         }
-        let remedy =
-            self.hasQuorum(without: lost + unusable)
-            ? "run \(self.removal(of: lost))" : self.restoreAdvice
-        return "\(retry). If the loss is permanent, \(remedy)"
+        return self.adviceForLostHosts(in: observation)
     }
 
-    /// The way to bring back members that have lost their data, as a clause.
-    package func adviceForLostData(of names: [String]) -> String {
-        guard self.hasQuorum(without: names) else { return self.restoreAdvice }
-        // The store accepts a member only while all the others are connected.
-        let removal =
-            names.count > 1 ? "\(self.removal(of: Array(names.dropFirst()))), and then " : ""
-        return "run \(removal)tern replace \(names[0]) -c \(self.name)"
+    /// The way to go on without the hosts that cannot be reached, as a clause.
+    package func adviceForLostHosts(in observation: ObservedCluster) -> String {
+        let retry = "retry when ssh works again"
+        let answering = observation.membersBeyondControl.joined(separator: ", ")
+        let start =
+            answering.isEmpty ? retry : "the lab still gets answers from \(answering), so \(retry)"
+        guard self.hasBuiltInStore, !self.hasForeignUnits,
+            observation.members.contains(where: \.isLost),
+            let remedy = Remedy.forLoss(in: observation)
+        else { return start }
+        return "\(start). If the loss is permanent, \(self.advice(for: remedy))"
+    }
+
+    /// The commands of a remedy, as a clause.
+    package func advice(for remedy: Remedy?) -> String {
+        switch remedy {
+        case nil: return "retry when ssh works again"
+        case .remove(let names): return "run \(self.removal(of: names))"
+        case .replace(let name, let others):
+            let removal = others.isEmpty ? "" : "\(self.removal(of: others)), and then "
+            return "run \(removal)tern replace \(name) -c \(self.name)"
+        case .forceNewCluster(let survivor, let dropsLostHosts) where self.canForceNewCluster:
+            let command = "tern force-new-cluster \(survivor)\(dropsLostHosts ? " --force" : "")"
+            return
+                "run \(command) -c \(self.name), which loses only the writes that \(survivor) lacks."
+                + " If its files are damaged, \(self.advice(for: .restoreBackup))"
+        case .forceNewCluster(let survivor, _):
+            return "\(self.advice(for: .restoreBackup)). You lose less if FILE comes from"
+                + " tern exec -c \(self.name) --member \(survivor) -- ternctl snapshot save FILE"
+        case .restoreBackup:
+            let ofTimer = self.backups == nil ? "" : ", such as \(self.latestBackupPath)"
+            let place = self.backups == nil || self.backsUpLocally ? "" : " from a host"
+            return
+                "run tern restore FILE -c \(self.name) with a backup\(ofTimer)\(place), which loses"
+                + " the writes that FILE lacks"
+        }
+    }
+
+    /// The lab fetches a survivor's files from another host only for an installed cluster.
+    private var canForceNewCluster: Bool {
+        guard self.hasBuiltInStore, !self.hasForeignUnits else { return false }
+        return self.isInstalled == true || !self.usesSystemd
     }
 
     private func removal(of names: [String]) -> String {

@@ -1,6 +1,6 @@
 package import ClusterModel
 import Platform
-import TLS
+package import TLS
 
 /// The CAs of `tls: auto`.
 ///
@@ -20,7 +20,15 @@ extension ClusterSecrets {
         }
     }
 
-    /// The one of those that has issued a certificate.
+    /// Whether this machine has CAs and the hosts trust none of them, as after rendering the units here.
+    package func areOfOtherAuthority(than trusted: [CertificateFile]) -> Bool {
+        let names = (1...(self.cluster.authorityCount ?? 1)).map(Self.authorityName)
+        let own = names.compactMap { try? CertificateFile(self.pair($0).certificate) }
+        return !trusted.isEmpty && !own.isEmpty
+            && !own.contains { file in trusted.contains { $0.contains(file) } }
+    }
+
+    /// The one of the CAs whose keys are here that has issued a certificate.
     func ownAuthority(of path: String) -> String? {
         guard let file = try? CertificateFile(path) else { return nil }
         return self.ownAuthorities.first { name in

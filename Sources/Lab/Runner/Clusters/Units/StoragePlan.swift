@@ -1,5 +1,6 @@
 package import ClusterModel
 import Platform
+import TLS
 
 /// Where a member reads and writes, and how its unit lets it.
 ///
@@ -12,6 +13,8 @@ package struct StoragePlan {
     package let lines: [String]
     /// What fences the process in without fencing off its own files.
     package let hardening: [String]
+    /// The directories that the member's account must enter as they are, to reach its own.
+    package let parents: [String]
 
     /// Where the system's own state lies, which systemd makes for a service.
     private static let systemState = "/var/lib/"
@@ -41,11 +44,15 @@ package struct StoragePlan {
         if !isThere { lines.append(Self.making(others, for: cluster.systemd)) }
         if mark != nil {
             lines += Self.owning(kept.filter(isOfSystem), of: member, for: cluster.systemd)
+            lines += Self.owningKey(of: member, in: cluster)
         }
         if !writable.isEmpty {
             lines.append(Self.list("ReadWritePaths", writable.map { dash + $0 }))
         }
         self.lines = lines + Self.logLines(member)
+        self.parents = kept.filter { path in !kept.contains { path.hasPrefix($0 + "/") } }.map(
+            Files.parent(of:)
+        )
         let paths =
             kept + [directory, cluster.executable(of: member)]
             + Self.paths(toldTo: member, of: cluster)
@@ -131,6 +138,18 @@ package struct StoragePlan {
             lines.append("ExecStartPre=+/bin/sh -c '\(script)' sh \(directory)")
         }
         return lines
+    }
+
+    /// Gives the member its key of `tls: auto`, which an earlier process may have needed until now.
+    private static func owningKey(
+        of member: ResolvedMember,
+        in cluster: ResolvedCluster
+    ) -> [String] {
+        guard cluster.tls != nil, !member.isLocal else { return [] }
+        let key = cluster.path(ofSecret: ClusterSecrets(cluster).pair(of: member).key, for: member)
+        return [
+            "ExecStartPre=-+/bin/chown \(cluster.systemd.owner ?? "root") \(UnitText.commandWord(key))"
+        ]
     }
 
     /// The directories of log files; one that is missing is the store's to complain about.

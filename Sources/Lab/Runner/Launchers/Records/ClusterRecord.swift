@@ -5,16 +5,16 @@ import Platform
 
 /// One numbered state of an installed cluster, as each of its hosts keeps it.
 ///
-/// It has no secrets.
+/// It has no secrets, and none of the paths with which an operator's machine logs in to the members.
 ///
 ///     /etc/tern-lab/NAME/record.json
-///     {"cluster": {…}, "format": 1, "hasServed": true, "id": "…", "machine": "…", "number": 7, "time": …, "writer": "…"}
+///     {"cluster": {…}, "format": 2, "hasServed": true, "id": "…", "machine": "…", "number": 7, "time": …, "writer": "…"}
 package struct ClusterRecord: Codable, Hashable, Sendable {
     private struct Header: Decodable {
         var format: Int
     }
 
-    private static let currentFormat = 1
+    private static let currentFormat = 2
 
     private var format = Self.currentFormat
     /// The same in all records from a first installation to `tern down -v`.
@@ -29,12 +29,15 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
     package let machine: String
     /// Whether a member was known to have served clients, so that the cluster has data to lose.
     package let hasServed: Bool
+    /// The highest revision with which a restore has started the cluster; nil without one.
+    package let restoredRevision: Int64?
     package let cluster: ResolvedCluster
 
     /// The record that follows another, or the first.
     package init(
         _ cluster: ResolvedCluster,
         hasServed: Bool,
+        restoredRevision: Int64? = nil,
         after previous: ClusterRecord?,
         by writer: String
     ) {
@@ -44,7 +47,9 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
         self.writer = writer
         self.machine = Machine.current().hostName
         self.hasServed = hasServed
-        self.cluster = cluster
+        self.restoredRevision = [restoredRevision, previous?.restoredRevision].compactMap(\.self)
+            .max()
+        self.cluster = cluster.withClients { _ in nil }
     }
 
     /// Reads a host's record; nil if it is missing or damaged, which the next change repairs.
@@ -64,6 +69,11 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
         self = record
     }
 
+    /// Whether it is that of a second cluster with the same name, and not of a later installation.
+    package func isOfOtherCluster(than other: ClusterRecord) -> Bool {
+        self.id != other.id && !self.cluster.sharesHost(with: other.cluster)
+    }
+
     /// The record that counts, of those on the reachable hosts and the one that this machine remembers.
     ///
     /// The highest number wins, and of equal ones that which more hosts have. If the cluster was deleted
@@ -79,5 +89,11 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
         let all = hosts + [cached].compactMap(\.self)
         let id = all.max { installationRank($0) < installationRank($1) }?.id
         return all.filter { $0.id == id }.max { rank($0) < rank($1) }
+    }
+}
+
+extension ResolvedCluster {
+    package func sharesHost(with other: ResolvedCluster) -> Bool {
+        self.members.map(\.remoteHost).contains(where: other.members.map(\.remoteHost).contains)
     }
 }

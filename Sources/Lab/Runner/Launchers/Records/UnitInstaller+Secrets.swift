@@ -38,10 +38,13 @@ extension UnitInstaller {
 
     /// A certificate that this machine cannot issue is left out, so that its member can still be removed.
     private func files(of secrets: [Secret]) throws -> [File] {
-        try secrets.filter { Files.exists($0.source) }.compactMap { secret in
-            try self.hostPath(of: secret).map {
-                try File(small: secret.source, at: $0, readOnlyBy: secret.reader)
-            }
+        let keys = self.members.map { ClusterSecrets(self.cluster).pair(of: $0).key }
+        return try secrets.filter { Files.exists($0.source) }.compactMap { secret in
+            guard let path = self.hostPath(of: secret) else { return nil }
+            var file = try File(small: secret.source, at: path, readOnlyBy: secret.reader)
+            // The unit gives the key to a new account when it starts the member.
+            file.keepsOwner = self.cluster.keepsRecord && keys.contains(secret.source)
+            return file
         }
     }
 
@@ -96,9 +99,22 @@ extension [UnitInstaller] {
         var hosts: [[String: [UInt8]]] = []
         for task in tasks { hosts.append(await task.value ?? [:]) }
         let secrets = ClusterSecrets(cluster)
+        let trusted = hosts.compactMap { $0[secrets.authority] }.compactMap {
+            try? CertificateFile(content: $0, path: secrets.authority)
+        }
+        if secrets.areOfOtherAuthority(than: trusted) {
+            _ = try await LocalFiles().moveAside(Files.parent(of: secrets.authority))
+        }
+        /// Nil unless the cluster trusts its issuer.
+        func end(of file: CertificateFile?) -> CertificateFile.End? {
+            guard let file, trusted.isEmpty || trusted.contains(where: file.isIssued(by:)) else {
+                return nil
+            }
+            return file.ends.first
+        }
         func end(of pair: TLSSettings.Pair, on host: [String: [UInt8]]) -> CertificateFile.End? {
             guard let content = host[pair.certificate], host[pair.key] != nil else { return nil }
-            return try? CertificateFile(content: content, path: pair.certificate).ends.first
+            return end(of: try? CertificateFile(content: content, path: pair.certificate))
         }
         func keep(_ content: [UInt8]?, as path: String, mode: UInt32 = 0o600) throws {
             guard let content, (try? Files.read(path, bytesMax: Files.smallFileBytesMax)) != content
@@ -128,7 +144,7 @@ extension [UnitInstaller] {
                 try keep(pair, of: host, as: pair)
             }
             guard let theirs = end(of: client, on: host) else { continue }
-            let own = try? CertificateFile(client.certificate).ends.first
+            let own = end(of: try? CertificateFile(client.certificate))
             if own.map({ $0 < theirs }) ?? true { try keep(client, of: host, as: client) }
         }
         // Release 0.5.0 gave the hosts no client certificate, but a member's is also one.

@@ -37,6 +37,8 @@ package struct HostComparison: Sendable {
     /// The drop-in that replaces a member's command, by member.
     package private(set) var overrides: [String: String] = [:]
     package private(set) var runningMembers: [String] = []
+    /// The members that an operator has stopped on purpose.
+    package private(set) var stoppedMembers: [String] = []
     /// The running members whose next start would fail.
     private var membersWithoutProgram: [(name: String, program: String)] = []
     /// The members whose data is not there.
@@ -125,6 +127,7 @@ package struct HostComparison: Sendable {
         self.nextStores[name] = unit.store("next", at: program)
         self.overrides[name] = unit["override"]
         if unit.hasProcess { self.runningMembers.append(name) }
+        if unit.wasStopped { self.stoppedMembers.append(name) }
         if unit["broken"] != nil { self.membersWithoutProgram.append((name, program)) }
         if unit["override"] == nil, Self.isOutdated(unit, wanted: wanted) {
             self.outdatedMembers.append(name)

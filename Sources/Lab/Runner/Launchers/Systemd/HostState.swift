@@ -30,6 +30,11 @@ struct HostState: Sendable {
         }
 
         var hasProcess: Bool { self["MainPID"] ?? "0" != "0" }
+        /// Whether an operator has stopped it, and nobody has started it since.
+        var wasStopped: Bool {
+            ["inactive", "failed"].contains(self["ActiveState"]) && self["stopped"] != nil
+                && self["stopped"] == self[UnitInstaller.stopTimeProperty]
+        }
     }
 
     /// Also the record and the certificates, by their paths.
@@ -64,13 +69,15 @@ struct HostState: Sendable {
             unit() {
                 echo "unit=$1"
                 properties=$(TZ=UTC systemctl $manager show "$1" -p ActiveState,SubState,Result,MainPID \\
-                    -p InvocationID,UnitFileState,NeedDaemonReload,ActiveEnterTimestamp,ExecMainStartTimestamp)
+                    -p InvocationID,UnitFileState,NeedDaemonReload,ActiveEnterTimestamp,ExecMainStartTimestamp \\
+                    -p \(UnitInstaller.stopTimeProperty))
                 printf '%s\\n' "$properties"
                 lines file "$2"
                 systemctl $manager cat "$1" 2>/dev/null | awk '
                     /^# \\/.*[.]d\\/[^\\/]*[.]conf$/ { file = substr($0, 3) }
                     file && /^[ \\t]*ExecStart[ \\t]*=/ { print "override=" file }'
                 lines started \(ShellWord.quoted(installer.startedFilesDirectory))/"$(value InvocationID)"
+                lines stopped \(ShellWord.quoted(installer.stopsDirectory))/"$1"
             }
             \(DataMark.presenceTest.joined(separator: " "))
             version() { printf '%s\\n' "$2" | sed "s/^/$1=/"; }

@@ -37,4 +37,32 @@ extension UnitInstaller {
             "\(member.name) cannot run on \(self.shell.name): \($0)"
         }
     }
+
+    /// The reason why the account of a member could not reach its directories; nil if it can.
+    package func obstacleToEntering(_ member: ResolvedMember) async throws -> String? {
+        let settings = self.cluster.systemd
+        let plan = StoragePlan(member, of: self.cluster, mark: nil)
+        let lacksCapabilities =
+            settings.isHardened && plan.hardening.contains("CapabilityBoundingSet=")
+        guard !member.isLocal, settings.user != nil || lacksCapabilities else { return nil }
+        let user = settings.user ?? "root"
+        let group = settings.group.map { ShellWord.quoted($0) } ?? #""$(id -g "$user")""#
+        let script = """
+            user=\(ShellWord.quoted(user))
+            enters() {
+                setpriv --reuid "$user" --regid \(group) --init-groups \(lacksCapabilities ? "--inh-caps=-all --bounding-set=-all" : "") \\
+                    sh -c 'cd "$1"' sh "$1" 2>/dev/null
+            }
+            enters / || exit 0
+            for path in \(ShellWord.line(plan.parents)); do
+                until [ -d "$path" ]; do path=$(dirname "$path"); done
+                enters "$path" || stat -c '%n, which has the owner %U and the mode %a' "$path"
+            done
+            """
+        let output = try await self.shell.run(script, for: "checking \(member.name)")
+        return output.split(separator: "\n").first.map {
+            "\(member.name) cannot run on \(self.shell.name): the account \(user)\(user == "root" ? ", without capabilities," : "") has no permission"
+                + " to enter \($0); set systemd.user to that owner, or choose a dataDirectory elsewhere"
+        }
+    }
 }

@@ -60,6 +60,8 @@ package final class UnitInstaller: Sendable {
         var content: [UInt8] = []
         /// Whether a file that the host has already stays.
         var isKept = false
+        /// Whether it gets the owner of the file that it replaces, which a running member may still read.
+        var keepsOwner = false
 
         init(program source: String, at path: String) {
             (self.source, self.path, self.mode) = (source, path, "755")
@@ -172,6 +174,7 @@ package final class UnitInstaller: Sendable {
             [ "$(wc -c <\(fresh))" -eq \(Files.size(file.source) ?? 0) ]
             chmod \(file.mode) \(fresh)
             \(file.owner.map { "chown \(ShellWord.quoted($0)) \(fresh)" } ?? "")
+            \(file.keepsOwner ? "[ ! -e \(target) ] || chown --reference=\(target) \(fresh)" : "")
             \(self.isPersistent ? "sync \(fresh)" : "")
             mv -f \(fresh) \(target)
             """,
@@ -241,7 +244,9 @@ package final class UnitInstaller: Sendable {
     package func uninstall() async throws {
         let disable =
             "systemctl $manager disable --quiet \(self.cluster.targetName) 2>/dev/null || true"
-        let forget = ShellWord.line(["rm", "-rf", "--", self.startedFilesDirectory])
+        let forget = ShellWord.line([
+            "rm", "-rf", "--", self.startedFilesDirectory, self.stopsDirectory,
+        ])
         let removal =
             self.units.isEmpty ? [] : [disable, self.script(removing: self.allUnits), forget]
         let script = ([HostLease.endAll(of: self.cluster)] + removal).joined(separator: "\n")

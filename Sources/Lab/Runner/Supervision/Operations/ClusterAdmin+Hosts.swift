@@ -81,6 +81,12 @@ extension ClusterAdmin {
                 "the cluster file gives it a port or the directory of \(other.name); choose another"
                 + " name, or change its entry and apply the file"
         }
+        let scheme = member.advertisePeerURL.scheme
+        if !cluster.members.contains(where: { $0.advertisePeerURL.scheme == scheme }) {
+            return
+                "its peer URL \(member.advertisePeerURL) has another scheme than those of all members; set scheme"
+                + " in the cluster file, and apply the file"
+        }
         let files = try await self.host.files(of: member)
         let place = member.remoteHost.map { " on \($0)" } ?? ""
         // A package or a mount may have created the directory of an installed or remote member.
@@ -94,6 +100,7 @@ extension ClusterAdmin {
         cluster.members.append(member)
         let installer = UnitInstaller(cluster, on: HostShell(host: host, isUser: false))
         if let obstacle = try await installer.obstacleToStarting(member) { return obstacle }
+        if let obstacle = try await installer.obstacleToEntering(member) { return obstacle }
         return try await self.obstacleToJoining(member, of: cluster)
     }
 

@@ -1,11 +1,12 @@
-import LabPlatform
-import Launchers
 import Chaos
 import ClusterModel
 import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
+import LabPlatform
+import Launchers
+import Planning
 
 extension ClusterAdmin {
     /// The members that respond, are connected to a possible leader, and are not about to be hit by a fault.
@@ -44,9 +45,14 @@ extension ClusterAdmin {
     func lackOfQuorum() async -> FaultNotReady {
         if let cause = await self.cannotSee() { return FaultNotReady(cause) }
         let cluster = await self.roster.cluster
+        let observation = await self.observation()
+        // Only an answer shows here that a member has its data.
+        let advice =
+            cluster.protectsData && !observation.voters.contains(where: \.service.answers)
+            ? "that command names the remedy" : cluster.advice(for: .withoutQuorum(in: observation))
         return FaultNotReady(
             "the cluster has no quorum; start its members with tern up \(cluster.name), or heal its"
-                + " faults. If they are lost for good, \(cluster.restoreAdvice)"
+                + " faults. If they are lost for good, \(advice)"
         )
     }
 
@@ -59,16 +65,19 @@ extension ClusterAdmin {
     /// Throws `FaultNotReady` unless a majority of these voters is healthy, apart from those excluded.
     func requireQuorum(of voters: [String], without excluded: [String] = []) async throws {
         let healthy = await self.healthyMembers()
-        let count = healthy.count { voters.contains($0) && !excluded.contains($0) }
         let unknown = await self.unknownMembers().filter { !$0.isLearner }
-        let total = voters.count + unknown.count
-        guard count * 2 <= total else { return }
+        var planned = ObservedCluster(
+            voters.map { .init($0) },
+            unrecordedVoters: unknown.voterServices
+        )
+        planned.change(voters.filter { !healthy.contains($0) }) { $0.service = .down }
+        guard let shortfall = planned.shortfall(without: excluded) else { return }
         let absent = await self.absentVoters().filter { !excluded.contains($0) }
-        let name = await self.roster.cluster.name
+        let (cluster, observation) = await (self.roster.cluster, self.observation())
         throw FaultNotReady(
-            "the cluster would lose its quorum, with \(count) of \(total) voters available"
+            "the cluster would lose its quorum, with \(shortfall.available) of \(shortfall.voters) voters available"
                 + (absent.isEmpty ? "" : " (not \(absent.joined(separator: ", ")))")
-                + unknown.map { "; \($0.text(in: name))" }.joined()
+                + unknown.map { "; \($0.text(in: cluster, observation))" }.joined()
         )
     }
 
@@ -79,7 +88,7 @@ extension ClusterAdmin {
                 !$0.isLearner && $0.name.isEmpty
             })
         else { return }
-        throw FaultNotReady(voter.text(in: await self.roster.cluster.name))
+        throw FaultNotReady(await voter.text(in: self.roster.cluster, self.observation()))
     }
 
     func absentVoters() async -> [String] {

@@ -6,6 +6,7 @@ import EtcdAPI
 import EtcdClient
 import Faults
 import Launchers
+import Planning
 
 /// What the lab can tell of a cluster that others use and change too. In a run, it knows every fault and member.
 extension ClusterAdmin {
@@ -24,6 +25,23 @@ extension ClusterAdmin {
             await self.roster.note(unknownMembers: unknown.map(UnknownMember.init))
         }
         return await self.roster.unknownMembers
+    }
+
+    /// The latest facts, with the hosts that the supervisor or the caller cannot reach.
+    func observation(lostHosts: [String] = []) async -> ObservedCluster {
+        let (cluster, processes) = await (self.roster.cluster, self.host.snapshots())
+        var observation = ObservedCluster(
+            of: cluster,
+            processes: processes,
+            answers: self.roster.observer.census.own,
+            leader: self.roster.observer.leader.member,
+            unknownMembers: await self.roster.unknownMembers
+        )
+        let unreachable =
+            processes.filter { $0.hostProblem != nil }.map(\.member)
+            + cluster.members.filter { lostHosts.contains($0.host) }.map(\.name)
+        observation.change(unreachable) { $0.isHostReachable = false }
+        return observation
     }
 
     /// Why the lab cannot ask a member that may well be serving; nil if it answers, or is known not to serve.
@@ -49,20 +67,20 @@ extension ClusterAdmin {
         let census = self.roster.observer.census
         guard cluster.protectsData, cluster.hasEtcdAPI, census.claimants.isEmpty else { return nil }
         var causes: [String] = []
-        var lostHosts: [String] = []
+        var hasLostHost = false
         for voter in cluster.voters {
             guard let cause = await self.silence(of: voter.name) else { continue }
             causes.append(cause)
-            if await self.isOnLostHost(voter.name) { lostHosts.append(voter.host) }
+            if await self.isOnLostHost(voter.name) { hasLostHost = true }
         }
         let followers = census.own.count { $0.isReachable && $0.leaderID != 0 }
         guard !causes.isEmpty, (causes.count + followers) * 2 > cluster.voters.count else {
             return nil
         }
         let advice =
-            lostHosts.isEmpty
+            !hasLostHost
             ? "check the way to the members with tern doctor \(cluster.name)"
-            : cluster.adviceForLoss(of: lostHosts)
+            : cluster.adviceForLostHosts(in: await self.observation())
         return
             "cannot see whether the cluster has a quorum: \(causes.joined(separator: "; ")); \(advice)"
     }

@@ -1,8 +1,9 @@
-import Clusters
-import Launchers
 import Chaos
 import ClusterModel
+import Clusters
 import Faults
+import Launchers
+import Planning
 import Platform
 
 /// The refusals that come before an operation changes anything.
@@ -190,6 +191,10 @@ extension OperationDriver {
         if cluster.backups != nil, (try? await LocalFiles().run("test", comparison)) != nil {
             return "it would write among the timer's backups; use @latest, or another directory"
         }
+        if Files.size(target) ?? 0 > 0, await !self.admin.isBackup(file) {
+            _ = try Ternctl.path()
+            return "\(path) exists, and is not a backup; choose another file"
+        }
         return Files.isDirectory(Files.parent(of: path))
             ? nil : "there is no directory \(Files.parent(of: path))"
     }
@@ -200,6 +205,13 @@ extension OperationDriver {
         for kind: FaultKind
     ) async throws -> String? {
         let dropped = self.droppedMembers(among: members)
+        let observation = await self.admin.observation(lostHosts: self.hosts.lost)
+        if let name = observation.membersBeyondControl.first(where: dropped.map(\.name).contains) {
+            throw ControlError(
+                "cannot restore while \(name) answers and ssh does not reach its host, because it could go"
+                    + " on as a second cluster; retry when ssh works again, or stop it by other means"
+            )
+        }
         let remaining =
             dropped.count == members.count ? members : members.filter { !dropped.contains($0) }
         for member in remaining
@@ -231,8 +243,11 @@ extension OperationDriver {
         let cluster = await self.admin.roster.cluster
         let hosts = self.hosts.lost + [member.host]
         let lost = cluster.members.filter { hosts.contains($0.host) }.map(\.name)
-        var advice = cluster.adviceForLoss(of: hosts)
-        if kind == .restore, lost.count < cluster.members.count {
+        let observation = await self.admin.observation(lostHosts: hosts)
+        var advice = cluster.adviceForLostHosts(in: observation)
+        if kind == .restore, lost.count < cluster.members.count,
+            observation.membersBeyondControl.isEmpty
+        {
             advice =
                 "retry when ssh works again, or add --force to remove"
                 + " \(lost.joined(separator: ", ")) and restore the other members"

@@ -1,10 +1,11 @@
-import Clusters
-import Launchers
-import LabPlatform
-import Platform
 import Chaos
 import ClusterModel
+import Clusters
 import Faults
+import LabPlatform
+import Launchers
+import Planning
+import Platform
 
 /// Runs a cluster operation as a fault. Its probe is the result that the operation waited for.
 actor OperationDriver: FaultDriver {
@@ -66,7 +67,10 @@ actor OperationDriver: FaultDriver {
         case .restore, .forceNewCluster:
             let lock = try await admin.roster.backupTimer.hold(cluster, within: admin.copyLimit)
             defer { withExtendedLifetime(lock) {} }
-            self.results = try await admin.complete(self.begin(fault, on: members))
+            let served = admin.highestRevision
+            let pending = try await self.begin(fault, on: members)
+            self.results = try await admin.complete(pending)
+            self.results += admin.noteOnRepeatedRevisions(after: pending, upTo: served)
         case .add, .promote, .remove, .replace, .upgrade, .downgrade, .rollingRestart:
             self.results = try await admin.complete(self.begin(fault, on: members))
         }
@@ -150,15 +154,18 @@ actor OperationDriver: FaultDriver {
             if case .downgrade = self.operation, let store = self.store {
                 try await self.admin.enableDowngrade(to: self.admin.downgradeTarget(on: store))
             }
-            // The leader goes last, so that there is only one election.
-            let leader = self.admin.roster.observer.leader.member
-            pending.members =
-                pending.members.filter { $0 != leader } + pending.members.filter { $0 == leader }
+            pending.members = await self.admin.observation().stoppingOrder(of: pending.members)
             guard let store = self.store else { break }
             pending.store = store
             pending.clusterVersion = "\(try await self.admin.clusterVersion())"
-        case .restore(let file, let bump):
+        case .restore(let file, let asked):
             let revision = try await self.admin.revision(ofBackup: file)
+            let bump = asked > 0 ? asked : await self.admin.defaultBump(after: revision)
+            pending.fault = Fault(
+                .restore,
+                .restore(file: file, bump: bump),
+                isForced: self.isForced
+            )
             // An empty store is at revision 1, but etcd's bump counts from its newest key.
             let amount = bump > 0 && revision == 1 ? bump + 1 : bump
             try await self.admin.stageRestore(from: file, bump: amount, without: dropped)

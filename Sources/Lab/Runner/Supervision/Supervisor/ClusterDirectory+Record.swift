@@ -34,10 +34,10 @@ extension ClusterDirectory {
         return hosts
     }
 
-    /// Brings the cache up to date.
-    package func refresh() async throws {
-        let records = try await self.recordHosts(with: nil).records()
-        if try await self.adoptNewest(of: records) {
+    /// Brings the cache up to date, also from the hosts of a cluster file.
+    package func refresh(describedAs described: ResolvedCluster? = nil) async throws {
+        let records = try await self.recordHosts(with: described).records()
+        if try await self.adoptNewest(of: records, describedAs: described) {
             try await self.cluster()?.installers().fetchSecrets()
         }
     }
@@ -56,7 +56,7 @@ extension ClusterDirectory {
         return try await HostLock.holding(on: hosts, of: name, as: self.operatorName) {
             locked,
             records in
-            _ = try await self.adoptNewest(of: records)
+            _ = try await self.adoptNewest(of: records, describedAs: described)
             // The record may name further hosts, and those may have a newer one.
             let known = hosts.map(\.shell.host)
             guard try self.recordHosts(with: nil).allSatisfy({ known.contains($0.shell.host) })
@@ -71,9 +71,22 @@ extension ClusterDirectory {
     }
 
     /// Returns whether the cache has changed.
-    private func adoptNewest(of records: [ClusterRecord]) async throws -> Bool {
+    private func adoptNewest(
+        of records: [ClusterRecord],
+        describedAs described: ResolvedCluster?
+    ) async throws -> Bool {
         let cached = self.cachedRecord
-        guard let record = ClusterRecord.newest(on: records, cached: cached) else { return false }
+        var own = records
+        if let cached {
+            // A host that has left the cluster may belong to a namesake now.
+            let others = records.filter { $0.isOfOtherCluster(than: cached) }
+            if let meant = others.first(where: { described?.sharesHost(with: $0.cluster) == true })
+            {
+                throw Self.namesake(meant.cluster, of: cached.cluster)
+            }
+            own.removeAll(where: others.contains)
+        }
+        guard let record = ClusterRecord.newest(on: own, cached: cached) else { return false }
         guard record.cluster.formerUnits?.stage != .handedBack else {
             guard let known = try? self.cluster(), known.keepsRecord else { return false }
             try await self.detachSupervisor()
@@ -86,7 +99,11 @@ extension ClusterDirectory {
         // A supervisor writes to the hosts first, and to the cache a moment later.
         if self.isSupervised, record.writer == self.operatorName { return false }
         let previous = try? self.cluster()
-        let cluster = try self.localised(record, over: previous)
+        let hasClientFiles = described?.members.flatMap { $0.client?.named ?? [] }.allSatisfy {
+            Files.exists($0.path)
+        }
+        let sources = hasClientFiles == true ? [described, previous] : [previous, described]
+        let cluster = try self.localised(record).withClients(of: sources.compactMap(\.self))
         guard record != cached || cluster != previous else { return false }
         try await self.detachSupervisor()
         try Files.makeDirectories(self.path)
@@ -110,10 +127,7 @@ extension ClusterDirectory {
     }
 
     /// The cluster of a record with the paths of this machine, as far as the units do not depend on them.
-    private func localised(
-        _ record: ClusterRecord,
-        over previous: ResolvedCluster?
-    ) throws -> ResolvedCluster {
+    private func localised(_ record: ClusterRecord) throws -> ResolvedCluster {
         var cluster = record.cluster
         if let local = cluster.localMembers.first {
             let here = RecordHost(
@@ -129,12 +143,6 @@ extension ClusterDirectory {
         } else if record.writer != self.operatorName {
             cluster.stateDirectory = self.realPath
         }
-        for (index, member) in cluster.members.enumerated() {
-            let isHere = (member.client?.named ?? []).allSatisfy { Files.exists($0.path) }
-            if !isHere, let own = previous?[member.name]?.client {
-                cluster.members[index].client = own
-            }
-        }
         return cluster
     }
 
@@ -149,6 +157,7 @@ extension ClusterDirectory {
         let record = ClusterRecord(
             cluster,
             hasServed: self.hasServed,
+            restoredRevision: cluster.pendingOperation?.restoredRevision,
             after: cached,
             by: self.operatorName
         )
@@ -194,6 +203,22 @@ extension ClusterDirectory {
                 over: record.number
             )
         }
+    }
+
+    package static func namesake(
+        _ other: ResolvedCluster,
+        of known: ResolvedCluster
+    ) -> ControlError {
+        func hosts(of cluster: ResolvedCluster) -> String {
+            Set(cluster.members.map { $0.remoteHost ?? "this machine" }).sorted().joined(
+                separator: ", "
+            )
+        }
+        return ControlError(
+            "the name \(known.name) means the cluster on \(hosts(of: known)) here, and the one on \(hosts(of: other)) is"
+                + " another; manage that from a state directory of its own, by setting XDG_STATE_HOME",
+            exitCode: 64
+        )
     }
 
     static func overtaken(_ cluster: ResolvedCluster) -> ControlError {

@@ -216,10 +216,10 @@ package struct ClusterReadiness: Sendable {
                 exitCode: 64
             )
         }
-        if error.etcdError == .userEmpty, cluster.users == nil {
+        if [.userEmpty, .permissionDenied].contains(error.etcdError), cluster.users == nil {
             return ControlError(
                 "\(member.name) requires a login, and the lab has no password; disable authentication,"
-                    + " or use a new cluster with \"users: auto\""
+                    + " or \(cluster.loginAdvice)"
             )
         }
         if error.etcdError == .authFailed {

@@ -1,11 +1,12 @@
-import Clusters
-import Launchers
 import Chaos
 import ClusterModel
+import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
 import LabPlatform
+import Launchers
+import Planning
 import Platform
 
 extension MemberSnapshot {
@@ -120,6 +121,7 @@ extension Supervisor {
     func status() async -> ClusterStatus {
         let removed = await self.removedMembers()
         let unknown = await self.admin.unknownMembers()
+        let observation = await self.admin.observation()
         let cannotSee = await self.admin.cannotSee()
         let snapshots = await self.host.snapshots()
         let cluster = await self.roster.running
@@ -137,6 +139,11 @@ extension Supervisor {
         let services = await self.roster.launchers.services.snapshots()
         let seen = self.observer.leader
         let declaresQuorum = cluster.system?.hasMajorityQuorum ?? false
+        var conflicts = census.conflicts + unknown.map { $0.text(in: cluster, observation) }
+        conflicts += members.compactMap { $0.removalText ?? Self.rejection(of: $0) }
+        conflicts += snapshots.compactMap { member in
+            member.hostProblem.map { "\(member.member): \($0)" }
+        }
         return ClusterStatus(
             name: cluster.name,
             directory: self.directory.path,
@@ -148,11 +155,7 @@ extension Supervisor {
             guardian: self.guardian.process.identity,
             isOwnedByRun: self.isOwnedByRun,
             time: MonotonicClock.now(),
-            conflicts: census.conflicts + unknown.map { $0.text(in: cluster.name) }
-                + members.compactMap { $0.removalText ?? Self.rejection(of: $0) }
-                + snapshots.compactMap { member in
-                    member.hostProblem.map { "\(member.member): \($0)" }
-                },
+            conflicts: conflicts,
             clusterID: census.clusterID,
             leader: leader,
             term: term,

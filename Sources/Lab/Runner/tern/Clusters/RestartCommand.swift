@@ -21,7 +21,8 @@ struct RestartCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
+        var actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
+        actions.isClusterNamed = self.cluster.cluster != nil
         let result = try await actions.restart(self.members, isForced: self.force, note: note)
         print(try self.options.show(result.status, as: result.text))
     }

@@ -8,7 +8,8 @@ struct StopCommand: AsyncParsableCommand {
         usage: "tern stop <members> ... [<options>]",
         discussion: """
             The members stay down until tern start. This is not a fault, so tern heal does not \
-            undo it. For a temporary stop, use tern kill --signal TERM --for 10s.
+            undo it. For a temporary stop, use tern kill --signal TERM --for 10s. Ending the quorum of an installed cluster needs \
+            --cluster or your consent.
             """,
         example: "tern stop n2"
     )
@@ -21,7 +22,8 @@ struct StopCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
+        var actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
+        actions.isClusterNamed = self.cluster.cluster != nil
         let result = try await actions.stop(self.members)
         print(try self.options.show(result.status, as: result.text))
     }

@@ -101,7 +101,10 @@ extension UnitsCommand {
         @OptionGroup var options: OutputOptions
 
         func run() async throws {
-            try await UpRequest.refreshCluster(meantBy: self.file)
+            _ = try await UpRequest.findCluster(
+                describedBy: self.file,
+                launcher: self.launcher.launcher
+            )
             let preview = try ClusterPreview(
                 file: self.file,
                 shipped: ShippedFiles.file(self.file),

@@ -35,12 +35,12 @@ import Testing
                 as older exits 3 restart n2
                 shows 'is changing cluster lab; retry when'
                 kill -9 $restart
-                is_free() { as older exits 0 stop n2; }
+                is_free() { as older exits 0 stop n2 -c lab; }
                 await is_free
 
-                ssh host2 "sed -i 's/\"format\" : 1/\"format\" : 2/' /etc/tern-lab/lab/record.json"
+                ssh host2 "sed -i 's/\"format\" : 2/\"format\" : 3/' /etc/tern-lab/lab/record.json"
                 exits 3 up lab
-                shows 'format 2 of a later release'
+                shows 'format 3 of a later release'
                 """#
         )
     }

@@ -1,0 +1,144 @@
+import ClusterModel
+import Clusters
+import Faults
+import Launchers
+import Planning
+import Supervision
+
+/// Starts, stops and restarts the members of a supervised cluster as the planner decides.
+struct MemberChanges: Sendable {
+    let directory: ClusterDirectory
+    let units: UnitStatus
+    var timeout = ClusterReadiness.usualLimit
+    /// What to do when a start takes longer.
+    var timeoutAdvice = ""
+    var progress: @Sendable (String) -> Void = { _ in }
+    /// Whether `progress` gets the members that are about to start.
+    var announcesStarts = false
+
+    private var client: ControlClient { self.directory.client }
+    private var cluster: ResolvedCluster { self.units.cluster }
+
+    /// Reaches a goal; `restart` is the way to a new process, if that is more than a stop and a start.
+    ///
+    /// - Returns: The steps that it took.
+    /// - Throws: `ConsentNeeded`, or `ControlError`.
+    @discardableResult
+    func reach(
+        _ goal: ClusterGoal,
+        restart: ((String) async throws -> Void)? = nil
+    ) async throws -> [PlannedStep] {
+        var steps: [PlannedStep] = []
+        let reconciler = Reconciler {
+            self.units.observation(with: try await self.client.status())
+        } perform: { step in
+            try await self.perform(step, restart: restart)
+            steps.append(step)
+        }
+        do { try await reconciler.reach(goal) } catch let refusal as PlanRefusal {
+            throw self.error(for: refusal, in: try await self.client.status())
+        }
+        return steps
+    }
+
+    private func perform(
+        _ step: PlannedStep,
+        restart: ((String) async throws -> Void)?
+    ) async throws {
+        switch step {
+        case .start(let names, let awaitsService):
+            try await self.start(names, awaitsService: awaitsService)
+        case .stop(let names): try await self.client.send(.stop(members: names))
+        case .restart(let step):
+            try await self.confirmQuorum(for: step)
+            if let restart {
+                try await restart(step.member)
+            } else {
+                try await self.client.send(.restart(members: [step.member]))
+            }
+        }
+    }
+
+    private func start(_ names: [String], awaitsService: Bool) async throws {
+        if self.announcesStarts {
+            let down = try await self.client.status().processes.filter { !$0.state.hasProcess }
+                .map(\.member).filter(names.contains)
+            if !down.isEmpty { self.progress("starting \(down.joined(separator: ", "))") }
+        }
+        guard awaitsService else {
+            try await self.client.send(.start(members: names))
+            return
+        }
+        try await StartedMembers(names, of: self.client)
+            .start(within: self.timeout, advice: self.timeoutAdvice)
+            .forEach(self.progress)
+    }
+
+    /// The supervisor's status may be a moment old, and shows no linearizable read.
+    private func confirmQuorum(for step: PlannedStep.Restart) async throws {
+        guard !step.quorum.isEmpty else { return }
+        do {
+            try await ClusterReadiness(client: self.client).wait(
+                for: step.quorum,
+                within: .seconds(10)
+            )
+        } catch let error as ControlError {
+            throw self.refusal(toRestart: step.member, error.description)
+        }
+    }
+
+    /// Restarts a member, and returns when it is seen to serve with its settings.
+    func restartAndWait(_ name: String) async throws {
+        try await StartedMembers([name], of: self.client).restart(within: self.timeout)
+            .forEach(self.progress)
+        guard let host = self.units.hosts.first(where: { $0.outdatedMembers.contains(name) }),
+            await HostComparison(host.installer).outdatedMembers.contains(name)
+        else { return }
+        throw ControlError(
+            "\(name) has started with its old settings again; write its unit with tern up \(self.cluster.name)"
+        )
+    }
+
+    private func error(for refusal: PlanRefusal, in status: ClusterStatus) -> any Error {
+        switch refusal {
+        case .loss: return ControlError(self.units.loss(in: status) ?? "")
+        case .unfitRelease(let name):
+            return ControlError(self.units.releaseObstacle(to: name, in: status) ?? "")
+        case .needsConsent(let names): return ConsentNeeded(members: names)
+        case .quorum(let name, let shortfall):
+            if let cause = status.cannotSee {
+                return self.refusal(toRestart: name, "the lab \(cause)")
+            }
+            let unknown = status.unknownMembers?.first { !$0.isLearner }
+            let remedy =
+                unknown?.text(in: self.cluster, self.units.observation(with: status))
+                ?? "start the others with tern up \(self.cluster.name), or heal their faults"
+            return self.refusal(
+                toRestart: name,
+                "only \(shortfall.available) of \(shortfall.voters) voters would serve; \(remedy)"
+            )
+        }
+    }
+
+    private func refusal(toRestart name: String, _ reason: String) -> ControlError {
+        ControlError(
+            "not restarting \(name): \(reason). tern restart \(name) --force -c \(self.cluster.name) does it"
+                + " anyway, and may interrupt the service"
+        )
+    }
+}
+
+/// A goal would leave a cluster without its quorum, and nobody has agreed to that.
+struct ConsentNeeded: Error {
+    let members: [String]
+}
+
+extension ControlClient {
+    /// Runs an operation as a step of a command, and throws unless it has had its effect.
+    @discardableResult
+    func perform(_ fault: Fault) async throws -> FaultRecord {
+        let record = try await FaultRequest(fault, for: nil, seed: nil).answer(of: self)
+        if let failure = FaultFailure([record]) { throw failure }
+        return record
+    }
+}

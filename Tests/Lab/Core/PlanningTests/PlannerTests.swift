@@ -1,0 +1,109 @@
+import Basics
+import Planning
+import TestSupport
+import Testing
+
+@Suite struct PlannerTests {
+    private func restarted(by user: ModelOperator) -> [String] {
+        user.steps.compactMap { if case .restart(let step) = $0 { step.member } else { nil } }
+    }
+
+    @Test func `random commands and accidents break no rule, and the advice repairs the cluster`() {
+        for seed in 1...UInt64(TestMachine.isThorough ? 100_000 : 5_000) {
+            var random = SeededRandom(seed: seed)
+            var user = ModelOperator(ModelCluster(size: 1 + random.below(5)))
+            do {
+                for _ in 0..<random.below(12) {
+                    if random.chance(0.5) {
+                        user.cluster.suffer(by: &random)
+                    } else {
+                        try user.runAnyCommand(by: &random)
+                    }
+                }
+                try user.recover()
+            } catch {
+                Issue.record("seed \(seed): \(error), in \(user.cluster)")
+                return
+            }
+        }
+    }
+
+    @Test func `a rolling restart takes a member that is down first, and causes one election`()
+        throws
+    {
+        var user = ModelOperator(ModelCluster(size: 3))
+        user.cluster.change("n3") { $0.isRunning = false }
+        #expect(try user.run(.restart(["n1", "n2", "n3"], .never)) == nil)
+        #expect(self.restarted(by: user) == ["n3", "n2", "n1"])
+        #expect(user.cluster.elections == 2)
+    }
+
+    @Test func `only a member that may serve again is worth a wait`() {
+        var cluster = ModelCluster(size: 3)
+        func decision() -> Decision {
+            Planner.next(
+                towards: .stop(["n2"], hasConsent: false),
+                in: cluster.observation,
+                after: []
+            )
+        }
+        #expect(decision() == .perform(.stop(["n2"])))
+        cluster.change("n3") { $0.isHidden = true }
+        #expect(decision() == .wait(otherwise: .refuse(.needsConsent(["n2"]))))
+        cluster.change("n3") { $0.isRunning = false }
+        #expect(decision() == .refuse(.needsConsent(["n2"])))
+    }
+
+    @Test(arguments: [
+        (ClusterGoal.Downtime.never, [String](), PlanRefusal?.none),
+        (.afterConsent, [], .needsConsent(["n2", "n1"])), (.ifUnavoidable, ["n2", "n1"], nil),
+    ])
+    func `the goal decides about a member of two`(
+        downtime: ClusterGoal.Downtime,
+        expected: [String],
+        refusal: PlanRefusal?
+    ) throws {
+        var user = ModelOperator(ModelCluster(size: 2))
+        #expect(try user.run(.restart(["n1", "n2"], downtime)) == refusal)
+        #expect(self.restarted(by: user) == expected)
+    }
+
+    @Test func `a member that hangs in its start with old settings restarts before the wait`() {
+        var cluster = ModelCluster(size: 3).observation
+        cluster.change(["n3"]) {
+            ($0.process, $0.service, $0.settings) = (.starting, .down, .outdated)
+        }
+        let goal = ClusterGoal.startAll(includingStopped: true)
+        guard case .perform(let first) = Planner.next(towards: goal, in: cluster, after: []),
+            case .restart(let restart) = first
+        else {
+            Issue.record("n3 is not restarted")
+            return
+        }
+        #expect(restart.member == "n3")
+        #expect(
+            Planner.next(towards: goal, in: cluster, after: [first])
+                == .perform(.start(["n1", "n2", "n3"], awaitsService: true))
+        )
+    }
+
+    @Test func `members that find no leader can be restarted`() throws {
+        var user = ModelOperator(ModelCluster(size: 3))
+        for name in ["n1", "n2", "n3"] { user.cluster.change(name) { $0.isIsolated = true } }
+        #expect(try user.run(.restart(["n1", "n2", "n3"], .never)) == nil)
+        #expect(self.restarted(by: user) == ["n1", "n2", "n3"])
+    }
+
+    @Test func `the survivor with the longest log is chosen`() {
+        var cluster = ModelCluster(size: 5).observation
+        cluster.change(["n1", "n2", "n3"]) { $0.lacksData = true }
+        for (longer, shorter) in [("n4", "n5"), ("n5", "n4")] {
+            cluster.change([longer]) { $0.logIndex = 9 }
+            cluster.change([shorter]) { $0.logIndex = 8 }
+            #expect(
+                Remedy.forLoss(in: cluster)
+                    == .forceNewCluster(survivor: longer, dropsLostHosts: false)
+            )
+        }
+    }
+}
