@@ -65,6 +65,18 @@ import Verdicts
         #expect(run.course.outages[0].disruption.upperBound > 19_000 * TimedRun.millisecond)
     }
 
+    @Test func `a member that crashes while nobody asks it may have recovered before`() throws {
+        var run = TimedRun { time, member in
+            if member != 3 || !(2_000..<9_000).contains(time) { return .write() }
+            return time < 6_000 ? .unsent : .error("unavailable")
+        }
+        try run.fault("slow-disk n3 1ms", ["n3"], 2_000..<4_000)
+        run.event("member", [("member", "n3"), ("state", "ready")], at: 0)
+        run.event("member", [("member", "n3"), ("state", "exited")], at: 5_990)
+        run.event("member", [("member", "n3"), ("state", "ready")], at: 9_000)
+        #expect(try self.results(run, "2s") == [.inconclusive])
+    }
+
     @Test func `a follower's refusal of a write does not delay its recovery`() throws {
         var run = TimedRun { _, _ in .unsent }
         run.history.header = [.init("system", "toy")]

@@ -45,6 +45,15 @@ import Verdicts
         #expect(try run.result("writeOutage=2s").status == .inconclusive)
     }
 
+    @Test func `a lost canary proves no outage of an own workload`() throws {
+        var run = ClientLoad(overtime: 6_000).run { time, _, key in
+            time >= 9_000 && key < 0 ? .refused : .served
+        }
+        run.history.header.append(.init("workload", "own"))
+        try #require(run.history.hasOwnWorkload)
+        #expect(try run.result("writeOutage=2s").status == .inconclusive)
+    }
+
     @Test func `the outage of a shard is dated by its first failure`() throws {
         let run = ClientLoad(keys: 1_000).run { time, _, key in
             (6_000..<10_000).contains(time) && key % 3 == 1 ? .refused : .served

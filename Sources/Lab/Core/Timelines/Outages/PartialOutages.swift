@@ -25,6 +25,8 @@ struct PartialOutages {
     private var failures: [Int64] = []
     /// From then on, only the canary asks, for its one key.
     private var workloadEnd = Int64.max
+    /// Whether the workload was still served when the canary no longer was.
+    private var hasLostCanary = false
 
     /// etcd has no shards.
     init(of wanted: OperationClass, in requests: LoadRequests, beside search: OutageSearch) {
@@ -34,6 +36,12 @@ struct PartialOutages {
         self.times = Self.times(in: keys.failures[...], of: keys, beside: search.gaps).merged
         self.failures = keys.failures.map(\.time.lowerBound)
         self.workloadEnd = requests.sent.last { !$0.isCanary }?.call ?? .max
+        let served = requests.sent.filter { requests.history.acknowledges($0, as: wanted) }
+        if let canary = served.last(where: \.isCanary),
+            let other = served.last(where: { !$0.isCanary })
+        {
+            self.hasLostCanary = canary.call + Self.margin < other.call
+        }
     }
 
     /// Divides failures at their longest pauses until each part is one series, or too short.
@@ -106,7 +114,7 @@ struct PartialOutages {
 
     /// Adds these times to the gaps of all keys, and joins those that they overlap.
     func added(to gaps: [OutageSearch.Gap], during load: Range<Int64>) -> [OutageSearch.Gap] {
-        guard !self.times.isEmpty else { return gaps }
+        guard !self.times.isEmpty || self.hasLostCanary else { return gaps }
         let end = min(load.upperBound, self.workloadEnd)
         var gaps = gaps.map { gap in
             // The canary's key may be among the lost ones.

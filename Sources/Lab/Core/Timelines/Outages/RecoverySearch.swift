@@ -16,6 +16,17 @@ struct RecoverySearch {
     private struct Requests {
         var answered: [Range<Int64>] = []
         var failedCalls: [Int64] = []
+        /// The times at which the member stopped running, ascending.
+        var stops: [Int64] = []
+
+        /// The time of a stop that may have ended a recovery which no request saw.
+        func unseenStop(after healed: Int64) -> Int64? {
+            guard let stop = self.stops[self.stops.countInFront { $0 <= healed }...].first else {
+                return nil
+            }
+            let failure = self.failedCalls[..<self.failedCalls.countInFront { $0 < stop }].last
+            return stop - RequestPauses.pauseAtOnsetMax > max(healed, failure ?? .min) ? stop : nil
+        }
     }
 
     private let steps: StepTimes
@@ -62,7 +73,11 @@ struct RecoverySearch {
         let servers =
             history.hasEtcdAPI
             ? Set(history.members) : writers.union(history.membersServingTogether(.read))
-        for name in history.members { self.requests[name] = Requests() }
+        for name in history.members {
+            self.requests[name] = Requests(
+                stops: load.runningTimes(ofMember: name).map(\.upperBound)
+            )
+        }
         for operation in load.sent where operation.member >= 0 {
             let member = history.members[Int(operation.member)]
             if operation.outcome == .ok {
@@ -205,7 +220,11 @@ struct RecoverySearch {
             guard wait.lowerBound < answer?.upperBound ?? .max else { break }
             if wait.upperBound < answer?.upperBound ?? .max { answer = wait }
         }
-        let failures = requests.failedCalls.countInFront { $0 < answer?.lowerBound ?? .max }
+        let end = min(
+            answer?.lowerBound ?? .max,
+            requests.unseenStop(after: time.lowerBound) ?? .max
+        )
+        let failures = requests.failedCalls.countInFront { $0 < end }
         let lastFailure = requests.failedCalls[..<failures].last ?? .min
         let known = max(time.lowerBound, lastFailure)
         // The member had not recovered while it left that request waiting. A short wait may have another

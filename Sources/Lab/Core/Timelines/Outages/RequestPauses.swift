@@ -18,7 +18,7 @@ struct RequestPauses {
     /// It lets a client with the default timeout try again.
     private static let pauseMax: Int64 = 1_500_000_000
     /// The same if a step or an exit falls into the pause, since that may have begun a second outage.
-    private static let pauseAtOnsetMax: Int64 = 500_000_000
+    static let pauseAtOnsetMax: Int64 = 500_000_000
 
     private let members: [Member]
     /// The times at which a step began or a member stopped running, ascending.
