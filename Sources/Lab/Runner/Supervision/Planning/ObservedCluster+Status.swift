@@ -1,5 +1,6 @@
 package import ClusterModel
 import Clusters
+import Faults
 import Launchers
 package import Planning
 
