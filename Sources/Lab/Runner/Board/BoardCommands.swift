@@ -102,7 +102,7 @@ struct BoardCommands: Sendable {
     private func control(
         _ verb: String,
         _ targets: [String],
-        note: (String) -> Void
+        note: @escaping (String) -> Void
     ) async throws -> String {
         guard !targets.isEmpty else { throw ControlError("\(verb): a member is missing") }
         return switch verb {

@@ -9,7 +9,7 @@ import Supervision
 extension ClusterActions {
     package func start(
         _ targets: [String],
-        note: @escaping @Sendable (String) -> Void
+        note: @escaping (String) -> Void
     ) async throws -> MemberResult {
         let client = try await self.directory.runningClient()
         let names = try await client.status().members(
@@ -42,7 +42,7 @@ extension ClusterActions {
     package func restart(
         _ targets: [String],
         isForced: Bool = false,
-        note: @escaping @Sendable (String) -> Void
+        note: @escaping (String) -> Void
     ) async throws -> MemberResult {
         try self.consent.requireToStop(in: self.directory)
         let client = try await self.directory.runningClient()
@@ -97,7 +97,7 @@ extension ClusterActions {
 
     /// Runs `body` under the hosts' lock, if the cluster has one.
     private func withChanges(
-        note: @escaping @Sendable (String) -> Void = { _ in },
+        note: @escaping (String) -> Void = { _ in },
         _ body: (MemberChanges) async throws -> Void
     ) async throws {
         try await self.directory.withHostLock {

@@ -6,13 +6,13 @@ import Planning
 import Supervision
 
 /// Starts, stops and restarts the members of a supervised cluster as the planner decides.
-struct MemberChanges: Sendable {
+struct MemberChanges {
     let directory: ClusterDirectory
     let units: UnitStatus
     var timeout = ClusterReadiness.usualLimit
     /// What to do when a start takes longer.
     var timeoutAdvice = ""
-    var progress: @Sendable (String) -> Void = { _ in }
+    var progress: (String) -> Void = { _ in }
     /// Whether `progress` gets the members that are about to start.
     var announcesStarts = false
 
