@@ -43,7 +43,12 @@ extension ObservedCluster {
 
     /// Whether there is a quorum for that, or will be once all recorded voters run.
     package var canRemoveUnrecordedVoters: Bool {
-        self.members.contains(where: \.service.serves) || self.isMajority(self.voters.count)
+        let started = self.unrecordedVoters.count { $0 != .down }
+        // A leader that has just lost its quorum still claims to serve.
+        let hasQuorum =
+            self.members.contains(where: \.service.serves)
+            && self.isMajority(self.voters.count + started)
+        return hasQuorum || self.isMajority(self.voters.count)
     }
 }
 

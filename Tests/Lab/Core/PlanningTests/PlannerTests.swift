@@ -94,6 +94,14 @@ import Testing
         #expect(self.restarted(by: user) == ["n1", "n2", "n3"])
     }
 
+    @Test func `a leader beside a voter that never started cannot remove it`() {
+        var cluster = ModelCluster(size: 1).observation
+        cluster.unrecordedVoters = [.down]
+        #expect(!cluster.canRemoveUnrecordedVoters)
+        cluster.unrecordedVoters = [.unknown]
+        #expect(cluster.canRemoveUnrecordedVoters)
+    }
+
     @Test func `the survivor with the longest log is chosen`() {
         var cluster = ModelCluster(size: 5).observation
         cluster.change(["n1", "n2", "n3"]) { $0.lacksData = true }

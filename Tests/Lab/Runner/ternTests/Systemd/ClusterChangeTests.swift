@@ -35,7 +35,7 @@ import Testing
                 exits 1 status --check
                 as colleague exits 0 units install lab.yaml
                 shows 'n3 was stopped with tern stop'
-                [ "$(systemctl is-active tern-lab-n3)" = inactive ]
+                [ "$(systemctl show --value -p MainPID tern-lab-n3)" = 0 ]
                 exits 0 up lab
                 systemctl is-active tern-lab-n3
                 exits 0 stop n1 n2 -c lab
@@ -157,7 +157,7 @@ import Testing
                 exits 0 config lab
                 shows '^scheme: "?https'
                 [ "$(sed -n '/^store:/,/^members:/p' out | grep -cE 'snapshot-count|cert-file')" = 3 ]
-                sed "s|$PWD/first/||" out >first/lab.yaml
+                sed -e /^note:/d -e "s|$PWD/first/||" out >first/lab.yaml
                 mv first second
                 as colleague exits 0 up second/lab.yaml
 
