@@ -102,7 +102,7 @@ package struct HostComparison: Sendable {
             {
                 self.wrongUnits.append(unit.name)
                 self.extraSettings[unit.name] = Self.settings(in: found.file ?? []).filter {
-                    !wanted.contains($0)
+                    line in !wanted.contains { Self.uncontinued($0) == Self.uncontinued(line) }
                 }
             }
             let member = installer.members.first { cluster.unitName(of: $0) == unit.name }
@@ -159,11 +159,14 @@ package struct HostComparison: Sendable {
         // Release 0.4.0 and other tools replace a file without keeping the one that was started.
         guard let arguments = unit.runningArguments else { return false }
         // A rendered unit has each argument on an indented line of its own.
-        let words = settings.filter { $0.hasPrefix(" ") }.map { line in
-            let word = line.drop { $0 == " " }
-            return String(word.hasSuffix(" \\") ? word.dropLast(2) : word)
-        }
+        let words = settings.filter { $0.hasPrefix(" ") }.map(Self.uncontinued)
         return self.settings(in: arguments.map(UnitText.commandWord)) != words
+    }
+
+    /// A line without its indentation, and without the backslash that continues it.
+    private static func uncontinued(_ line: String) -> String {
+        let text = line.drop { $0 == " " }
+        return String(text.hasSuffix(" \\") ? text.dropLast(2) : text)
     }
 
     /// The members with old settings that would start again on the same release.

@@ -36,7 +36,11 @@ extension ClusterDirectory {
     package func runningClient() async throws -> ControlClient {
         try await self.refresh()
         try self.checkIsNotBetweenUnits()
-        if self.isSupervised { try await self.shareLogin() }
+        try await self.detachOtherProgram()
+        if self.isSupervised, try self.cluster()?.usesSystemd == true {
+            // The supervisor uses this command's ssh from now on.
+            _ = try? await self.client.send(.login(SSHLogin.own))
+        }
         if self.isInstalled, !self.isSupervised { try await self.attach() }
         switch self.supervision() {
         case .running:
@@ -92,15 +96,16 @@ extension ClusterDirectory {
         )
     }
 
-    /// Has the supervisor use this command's ssh.
+    /// Ends the idle supervisor of an installed cluster if it runs another `tern`, as after an upgrade.
     ///
-    /// An idle one of an earlier release cannot, and is ended.
-    private func shareLogin() async throws {
-        guard try self.cluster()?.usesSystemd == true,
-            (try? await self.client.send(.login(SSHLogin.own))) == nil
+    /// It would write the units of its own release.
+    private func detachOtherProgram() async throws {
+        guard self.isInstalled, case .running(let record) = self.supervision(),
+            let program = try? Files.destination(ofLink: "/proc/\(record.supervisor.pid)/exe"),
+            program != (try? Executables.current()), try self.cluster()?.pendingOperation == nil,
+            (try? await self.client.status().activeFaults.isEmpty) == true
         else { return }
-        let isIdle = (try? await self.client.status().activeFaults.isEmpty) ?? false
-        if self.isInstalled, isIdle { try await self.detachSupervisor() }
+        try await self.detachSupervisor()
     }
 
     /// Ends the supervisor of a cluster under systemd, and with it the faults.

@@ -21,6 +21,10 @@ import Testing
                 file ''
                 exits 0 units install lab.yaml
                 await exits 0 status --check
+                before=$(supervisor)
+                cp "$(command -v tern)" upgraded
+                ./upgraded status >out
+                [ "$(supervisor)" != "$before" ]
                 for setting in 'flags: {force-new-cluster: true}' 'environment: {ETCD_FORCE_NEW_CLUSTER: 1}'; do
                     file "$setting"
                     exits 64 units install lab.yaml
