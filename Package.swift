@@ -445,6 +445,13 @@ let package = Package(
         ),
 
         .executableTarget(
+            name: "tern-replan",
+            dependencies: ["Planning"],
+            path: "Tools/Replan",
+            swiftSettings: withoutOptimisation
+        ),
+
+        .executableTarget(
             name: "tern-fuzz",
             dependencies: [
                 "Backends", "Basics", "Bolt", "Checkers", "CheckerSupport", "Clusters",

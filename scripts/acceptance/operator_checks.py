@@ -32,6 +32,7 @@ def check_data(operator: Operator) -> None:
         if site.has_quorum:
             keys = site.keys(member)
             require(keys == operator.acknowledged, f"{member.name} differs in {keys ^ operator.acknowledged}")
+            operator.missed.pop(member.name, None)
             require(set(site.peer_urls(member)) == set(site.members), f"{member.name} lists other members")
 
 

@@ -6,6 +6,7 @@ import subprocess
 import time
 
 from operator_file import ClusterFile
+from operator_replay import StepCheck
 from operator_site import LOCAL, Failure, Member, Site, eventually, require, run, shell
 
 REMOVE_UNKNOWN_MEMBER = "exec -c c -- ternctl member remove"
@@ -15,11 +16,12 @@ ADVISED_COMMAND = re.compile(rf"""tern[ ](
     | units[ ]install[ ]\S+[ ]--(?:new-ca|clients-trust-new-ca)
     | units[ ]install[ ]\S+?(?=[,;]|$)
     | (?:remove|replace|restart)[ ]n\d+
+    | force-new-cluster[ ]n\d+(?:[ ]--force)?
     | restore[ ]FILE
     | upgrade[ ]@all[ ]--store[ ]\w+
     | {re.escape(REMOVE_UNKNOWN_MEMBER)}[ ][0-9a-f]+
 )""", re.VERBOSE)
-CONFIRMED = {"add", "promote", "remove", "replace", "restore", "upgrade", "backup", "rotate-cert"}
+CONFIRMED = {"add", "promote", "remove", "replace", "restore", "force-new-cluster", "upgrade", "backup", "rotate-cert"}
 CA_FLAGS = ("--new-ca", "--clients-trust-new-ca")
 BUSY = "is changing cluster c"
 # How long another operator's lock may be in the way, also if that operator is dead.
@@ -37,6 +39,8 @@ class Operator:
         # The store that must run, whichever the file names.
         self.store = file.store
         self.acknowledged: set[str] = set()
+        # The keys that were written while a member was down, and that it was not seen to have since.
+        self.missed: dict[str, set[str]] = {}
         self.wiped: set[str] = set()
         # The host of each drop-in that overrides ExecStart, by its path.
         self.drop_ins: dict[str, str] = {}
@@ -44,6 +48,8 @@ class Operator:
         self.running_after_ca_change: set[tuple[str, int]] = set()
         self.writes = 0
         self.refusals = 0
+        self.step_check = StepCheck(site)
+        self.commands = 0
 
     def attempt(self, command: str, state: str | None = None, depth: int = 0) -> subprocess.CompletedProcess[str]:
         """Runs a command once, with the current state directory or the given one. It may be refused."""
@@ -63,12 +69,28 @@ class Operator:
             require(result.returncode == 3 and "retry when" in message, "the refusal does not advise a retry")
         return result
 
+    def checked_attempt(self, command: str, depth: int) -> subprocess.CompletedProcess[str]:
+        """Also compares the command with the planner's steps. Every third change has a dry run first."""
+        words = shlex.split(command)
+        self.step_check.begin()
+        self.commands += 1
+        if self.commands % 3 == 0 and words[0] not in ("status", "exec"):
+            plan = run("tern", *words, "--dry-run")
+            require(plan.returncode in (0, 3, 64) and "--dry-run" not in plan.stderr, f"dry run: {plan.stderr}")
+            self.step_check.check_nothing_happened()
+        result = self.attempt(command, depth=depth)
+        if result.returncode == 0:
+            self.step_check.check_success(stops_all=words[:2] == ["units", "uninstall"])
+            if words[0] == "up" or words[:2] == ["units", "install"]:
+                self.step_check.unfinished.clear()
+        return result
+
     def tern(self, command: str, waiting: tuple[str, ...] = ()) -> None:
         """Runs a command until it succeeds. `waiting` are the refused commands whose advice it is."""
         followed: list[str] = []
         deadline = time.monotonic() + LOCK_SECONDS
         while not self.is_obsolete(command):
-            result = self.attempt(command, depth=len(waiting))
+            result = self.checked_attempt(command, depth=len(waiting))
             if result.returncode == 0:
                 return
             words = shlex.split(command)
@@ -127,12 +149,16 @@ class Operator:
                 del site.members[words[1]]
         elif words[0] == "upgrade":
             self.store = words[3]
-        elif words[0] == "restore":
+        elif words[0] in ("restore", "force-new-cluster"):
             require(len(site.reachable) == len(site.members) or "--force" in words, "a restore dropped a host unasked")
             site.members = {member.name: member for member in site.reachable}
             self.wiped.clear()
-            content = pathlib.Path(words[1]).read_bytes()
-            self.acknowledged = {key.decode() for key in re.findall(rb"written-\d{3}", content)}
+            if words[0] == "restore":
+                content = pathlib.Path(words[1]).read_bytes()
+                self.acknowledged = {key.decode() for key in re.findall(rb"written-\d{3}", content)}
+            else:
+                self.acknowledged -= self.missed.get(words[1], set())
+            self.missed.clear()
 
     def fetch_backup(self, advice: str) -> None:
         """Writes FILE, from a survivor if one serves, and otherwise from the timer."""
@@ -153,6 +179,8 @@ class Operator:
         key = f"written-{self.writes:03}"
         eventually(lambda: self.site.etcdctl(self.site.running[0], "put", key, "value"))
         self.acknowledged.add(key)
+        for name in set(self.site.members) - {member.name for member in self.site.running}:
+            self.missed.setdefault(name, set()).add(key)
         return key
 
     def has_settings(self, member: Member) -> bool:

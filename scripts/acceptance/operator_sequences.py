@@ -82,7 +82,8 @@ def run_sequence(seed: int, options: argparse.Namespace) -> None:
         if operator.site.has_quorum:
             operator.write()
     await_backups(operator)
-    print(f"{options.steps} steps, and the advice of {operator.refusals} refusals")
+    print(f"{options.steps} steps, the advice of {operator.refusals} refusals, "
+          f"and {operator.step_check.count} replayed steps of the planner")
 
 
 def start_sequence(seed: int, options: argparse.Namespace) -> int:
@@ -104,7 +105,7 @@ def start_sequence(seed: int, options: argparse.Namespace) -> int:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("programs", type=os.path.realpath, help="the folder of tern, ternd and ternctl")
+    parser.add_argument("programs", type=os.path.realpath, help="the folder of tern, ternd, ternctl and tern-replan")
     parser.add_argument("etcd", type=os.path.realpath, help="the folder of etcd and etcdctl")
     parser.add_argument("--first", type=int, default=random.randrange(10**9), help="the first seed; random by default")
     parser.add_argument("--count", type=int, default=40)

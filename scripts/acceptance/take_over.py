@@ -21,12 +21,14 @@ import threading
 import time
 from collections.abc import Callable
 
+from operator_replay import replay
 from operator_site import LOCAL, STATE, UNITS, Failure, eventually, require, run, shell
 from operator_watch import fewest_listening
 
 SCRIPT = pathlib.Path(__file__).resolve()
 NAME = "kube"
 OLD_UNIT = "etcd.service"
+STEPS = pathlib.Path(f"{STATE}/tern/clusters/{NAME}/steps.jsonl")
 CERTIFICATES = "/etc/ssl/etcd/ssl"
 CLIENT = {"cacert": "/srv/ca.pem", "cert": "/srv/admin.pem", "key": "/srv/admin-key.pem"}
 CLIENT_PORT = 2379
@@ -322,6 +324,16 @@ def check_units(unit_of: Callable[[Member], str]) -> None:
         require(state in ("inactive", "failed"), f"{other} on {member.host} is {state}")
 
 
+def check_moves(log: pathlib.Path, unit_of: Callable[[Member], str]) -> None:
+    """The planner must choose the members in the order in which systemd has started them. The hosts share a clock."""
+    def start(member: Member) -> int:
+        return int(shell(member.host, f"systemctl show --value -p ExecMainStartTimestampMonotonic {unit_of(member)}"))
+
+    planned = [step.members[0] for step in replay(log) if step.verb == "restart"]
+    started = [member.name for member in sorted(MEMBERS, key=start)]
+    require(planned == started, f"the planner moves {planned}, and systemd has started {started}")
+
+
 def check_backup(output: str) -> None:
     paths = [path for path in re.findall(r"[\w./:+@-]+\.db\b", output) if os.path.isfile(path)]
     require(paths, f"the output names no backup on this machine:\n{output}")
@@ -391,12 +403,15 @@ class Trial:
         output = self.under_load("preview", "units", "install", "cluster.yaml", "--take-over", status=64)
         has_both_sides = all(re.search(rf"^\s*{sign}\s*[A-Za-z]+=", output, re.MULTILINE) for sign in ("-", r"\+"))
         require(has_both_sides, f"the output has no diff of the units:\n{output}")
+        plan = tern("units", "install", "cluster.yaml", "--take-over", "--dry-run").stdout
+        require(plan.count(f" from {OLD_UNIT} to ") == len(MEMBERS), f"the dry run lacks a move:\n{plan}")
         require(process_ids() == processes, "a member was restarted without --yes")
         require(host_files() == files, "a host's files were changed without --yes")
 
     def take_over(self) -> None:
         output = self.under_load("take-over", "units", "install", "cluster.yaml", "--take-over", "--yes")
         check_units(lambda member: member.new_unit)
+        check_moves(STEPS, lambda member: member.new_unit)
         check_backup(output)
         check_old_unit_stays_down()
         boot_all_hosts()
@@ -405,7 +420,12 @@ class Trial:
         check_printed_file()
 
     def hand_back(self) -> None:
+        # The command deletes the state directory.
+        STEPS.write_text("")
+        kept = pathlib.Path("kept-steps.jsonl")
+        kept.hardlink_to(STEPS)
         self.under_load("hand-back", "units", "uninstall", NAME, "--hand-back")
+        check_moves(kept, lambda _: OLD_UNIT)
         check_units(lambda _: OLD_UNIT)
         boot_all_hosts()
         check_units(lambda _: OLD_UNIT)
@@ -426,7 +446,7 @@ def run_trial(options: argparse.Namespace) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("programs", type=os.path.realpath, help="the folder of tern, ternd and ternctl")
+    parser.add_argument("programs", type=os.path.realpath, help="the folder of tern, ternd, ternctl and tern-replan")
     parser.add_argument("etcd", type=os.path.realpath, help="the folder of etcd and etcdctl")
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()

@@ -49,9 +49,9 @@ def default_targets() -> list[str]:
 def programs(folder: pathlib.Path) -> set[str]:
     """The programs that the tests in a folder start. `tern` starts the other two."""
     text = source(folder)
-    named = set(re.findall(r'BuiltTool\.path\("(\w+)"\)', text))
+    named = set(re.findall(r'BuiltTool\.path\("([\w-]+)"\)', text))
     if "tern" in named or re.search(r"BuiltTool\.tern\(|\bShell[(.]|\$ tern up ", text):
-        return PROGRAMS
+        return PROGRAMS | named
     return named
 
 

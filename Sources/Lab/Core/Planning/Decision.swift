@@ -5,30 +5,48 @@ package enum Decision: Sendable, Hashable {
     indirect case wait(otherwise: Decision)
     case refuse(PlanRefusal)
     case done
+
+    /// The decision if waiting changes nothing.
+    package var withoutWaiting: Decision {
+        if case .wait(let last) = self { last.withoutWaiting } else { self }
+    }
 }
 
 /// A change that can be repeated without harm.
-package enum PlannedStep: Sendable, Hashable {
+package enum PlannedStep: Codable, Sendable, Hashable {
     case start([String], awaitsService: Bool)
     case stop([String])
     case restart(Restart)
+    case changeMembers(MembershipChange)
+    /// The dropped members are on lost hosts, and leave the cluster.
+    case restore(RestoreSource, dropping: [String])
 
-    package struct Restart: Sendable, Hashable {
+    package struct Restart: Codable, Sendable, Hashable {
         package let member: String
         /// The voters that keep the quorum meanwhile; empty if there is none to keep.
         package var quorum: [String] = []
         /// False if the member cannot serve before others have restarted too.
         package var awaitsService = true
+        /// Whether the member gets its old settings back if it does not serve with the new ones.
+        package var revertsOnFailure = false
     }
 }
 
 /// The reason why a goal cannot be reached.
 package enum PlanRefusal: Error, Sendable, Hashable {
-    /// Stopping the member would leave too few voters.
+    /// The change of this member would leave too few voters.
     case quorum(member: String, QuorumShortfall)
     /// Stopping the members would interrupt the service.
     case needsConsent([String])
     /// A host or a member's data is missing; `Remedy.forLoss` has the way out.
     case loss
     case unfitRelease(member: String)
+    /// The store accepts a member only while all voters are connected; nil names one that is not in the record.
+    case absentVoter(String?)
+    /// The lab cannot stop this member, which could go on beside the restored cluster.
+    case secondCluster(member: String)
+    /// A restore would have to leave out these members, whose hosts cannot be reached.
+    case lostHosts(members: [String])
+    /// The cluster may have a quorum, with writes that this member lacks.
+    case newerWrites(survivor: String)
 }

@@ -1,6 +1,6 @@
 /// What the lab knows about a cluster at one moment.
-package struct ObservedCluster: Sendable, Hashable {
-    package enum Role: Sendable {
+package struct ObservedCluster: Codable, Sendable, Hashable {
+    package enum Role: String, Codable, Sendable {
         case voter
         /// A learner, or a member of a system without etcd's API.
         case nonVoter
@@ -8,12 +8,12 @@ package struct ObservedCluster: Sendable, Hashable {
         case dependency
     }
 
-    package enum Process: Sendable {
+    package enum Process: String, Codable, Sendable {
         case absent, starting, running, unknown
     }
 
     /// What a member does for its clients.
-    package enum Service: Sendable {
+    package enum Service: String, Codable, Sendable {
         case leader, follower
         /// It answers, but has no leader.
         case leaderless
@@ -25,7 +25,7 @@ package struct ObservedCluster: Sendable, Hashable {
         package var answers: Bool { self.serves || self == .leaderless }
     }
 
-    package enum Settings: Sendable {
+    package enum Settings: String, Codable, Sendable {
         case current
         /// A restart would bring the new settings, and nothing else.
         case outdated
@@ -33,7 +33,7 @@ package struct ObservedCluster: Sendable, Hashable {
         case outdatedWithOtherProgram
     }
 
-    package struct Member: Sendable, Hashable {
+    package struct Member: Codable, Sendable, Hashable {
         package let name: String
         package var role: Role
         package var process = Process.running
@@ -64,6 +64,8 @@ package struct ObservedCluster: Sendable, Hashable {
     package var members: [Member]
     /// The voters that the store lists and the record does not, as after `etcdctl member add`.
     package var unrecordedVoters: [Service]
+    /// False for a system of which the lab does not know how many members it needs.
+    package var needsOnlyMajority = true
 
     package init(_ members: [Member], unrecordedVoters: [Service] = []) {
         self.members = members

@@ -16,6 +16,8 @@ package struct Planner: Sendable {
         case .stop(let names, let hasConsent): planner.stop(names, hasConsent: hasConsent)
         case .stopAll: planner.stopAll()
         case .restart(let names, let downtime): planner.restart(names, downtime)
+        case .changeMembers(let change, let isForced): planner.change(change, isForced: isForced)
+        case .restore(let source, let isForced): planner.restore(from: source, isForced: isForced)
         }
     }
 
@@ -101,6 +103,7 @@ package struct Planner: Sendable {
         var step = PlannedStep.Restart(member: name)
         step.awaitsService = remaining.count == 1 || self.cluster.isMajority(others.count + 1)
         let service = self.cluster[name]?.service
+        step.revertsOnFailure = service?.serves == true && self.cluster[name]?.settings == .outdated
         guard downtime != .forced, service != .down, !needed.contains(name) else {
             return .perform(.restart(step))
         }
@@ -112,6 +115,19 @@ package struct Planner: Sendable {
         // Unless an election is under way, a restart may be what gives it a leader.
         if service == .leaderless { return .wait(otherwise: .perform(.restart(step))) }
         return self.objection(.quorum(member: name, shortfall), toStopping: [name])
+    }
+
+    private func change(_ change: MembershipChange, isForced: Bool) -> Decision {
+        guard self.performed.isEmpty else { return .done }
+        let obstacle = isForced ? nil : self.cluster.obstacle(to: change)
+        return obstacle.map(Decision.refuse) ?? .perform(.changeMembers(change))
+    }
+
+    private func restore(from source: RestoreSource, isForced: Bool) -> Decision {
+        guard self.performed.isEmpty else { return .done }
+        let lost = self.cluster.members.filter(\.isLost).map(\.name)
+        let obstacle = self.cluster.obstacleToRestoring(from: source, isForced: isForced)
+        return obstacle.map(Decision.refuse) ?? .perform(.restore(source, dropping: lost))
     }
 
     private func objection(_ refusal: PlanRefusal, toStopping names: [String]) -> Decision {

@@ -2,6 +2,8 @@
 package struct QuorumShortfall: Sendable, Hashable {
     package let available: Int
     package let voters: Int
+    /// The recorded voters that do not serve, apart from those that the change concerns.
+    package let absent: [String]
 }
 
 /// The rules that every change of a cluster obeys.
@@ -17,16 +19,25 @@ extension ObservedCluster {
 
     /// The quorum rule: a majority of all voters must be seen to serve without these members.
     ///
+    /// Where a majority may not suffice, all other voters must serve.
+    ///
     /// - Returns: Nil if the rule is met.
     package func shortfall(without names: [String]) -> QuorumShortfall? {
         let available = self.servingVoters(besides: names).count
-        guard !self.isMajority(available) else { return nil }
-        return QuorumShortfall(available: available, voters: self.voterCount)
+        let absent = self.voters.filter { !$0.service.serves && !names.contains($0.name) }
+        if self.needsOnlyMajority ? self.isMajority(available) : absent.isEmpty { return nil }
+        return QuorumShortfall(
+            available: available,
+            voters: self.voterCount,
+            absent: absent.map(\.name)
+        )
     }
 
     /// Whether the recorded voters would have a quorum without these members if all others were healthy.
     package func hasRoom(toLose names: [String]) -> Bool {
-        ObservedCluster(self.voters.map { Member($0.name) }).shortfall(without: names) == nil
+        var healthy = self
+        (healthy.members, healthy.unrecordedVoters) = (self.voters.map { Member($0.name) }, [])
+        return healthy.shortfall(without: names) == nil
     }
 
     /// Whether clients may be served now, and may no longer be once these members have stopped.
@@ -42,6 +53,48 @@ extension ObservedCluster {
     /// Whether the voters that have a process would suffice without these members, once they serve.
     func mayRegainQuorum(without names: [String]) -> Bool {
         self.isMajority(self.voters.count { $0.process != .absent && !names.contains($0.name) })
+    }
+
+    /// The reason why the cluster could not serve during or after a change of its members; nil if it can.
+    func obstacle(to change: MembershipChange) -> PlanRefusal? {
+        let name = change.member
+        var next = self
+        switch change {
+        case .add(_, isLearner: true): return self.obstacleToJoining(name)
+        case .add: next.members.append(Member(name))
+        case .promote: next.change([name]) { $0.role = .voter }
+        case .remove: next.members.removeAll { $0.name == name }
+        case .replace: break
+        }
+        // A member that joins counts as a voter before it can vote.
+        let joins = change != .promote(name) && change != .remove(name)
+        if let shortfall = next.shortfall(without: joins ? [name] : []) {
+            return .quorum(member: name, shortfall)
+        }
+        return joins ? self.obstacleToJoining(name) : nil
+    }
+
+    private func obstacleToJoining(_ name: String) -> PlanRefusal? {
+        if let voter = self.voters.first(where: { !$0.service.serves && $0.name != name }) {
+            return .absentVoter(voter.name)
+        }
+        return self.unrecordedVoters.contains(.down) ? .absentVoter(nil) : nil
+    }
+
+    /// The reason why a restore could leave two clusters, or lose more than it must; nil if there is none.
+    func obstacleToRestoring(from source: RestoreSource, isForced: Bool) -> PlanRefusal? {
+        if let name = self.membersBeyondControl.first { return .secondCluster(member: name) }
+        let lost = self.members.filter(\.isLost).map(\.name)
+        if !lost.isEmpty, !isForced || lost.count == self.members.count {
+            return .lostHosts(members: lost)
+        }
+        guard case .survivor(let name) = source else { return nil }
+        if self[name].map({ $0.lacksData || $0.isLost }) ?? true { return .loss }
+        let all = self.voters.map(\.service) + self.unrecordedVoters
+        // A member goes on claiming a leader for a moment after the others have stopped.
+        let hasClaim = all.contains(where: \.serves)
+        let mayServe = self.isMajority(all.count { hasClaim ? $0 != .down : $0 == .unknown })
+        return mayServe && !isForced ? .newerWrites(survivor: name) : nil
     }
 
     /// The order in which to stop members: first those that do not serve, and the leader last.

@@ -48,26 +48,35 @@ extension ClusterActions {
         let client = try await self.directory.runningClient()
         let cluster = try self.directory.cluster()
         let names = try await client.processes(meantBy: targets, in: cluster)
-        guard self.directory.isInstalled, names.allSatisfy({ cluster?[$0] != nil }) else {
+        guard self.checksRestart(of: names, in: cluster) else {
             try await StartedMembers(names, of: client).restart().forEach(note)
             return try await Self.rows(names, of: client)
         }
         try await self.askingIfNeeded(to: "Restart") { hasConsent in
             let downtime: ClusterGoal.Downtime = hasConsent ? .ifUnavoidable : .afterConsent
             try await self.withChanges(note: note) { changes in
-                try await changes.reach(.restart(names, isForced ? .forced : downtime)) { name in
-                    try await self.restart(name, with: changes, isForced: isForced)
+                try await changes.reach(.restart(names, isForced ? .forced : downtime)) { step in
+                    try await self.restart(step, with: changes, isForced: isForced)
                 }
             }
         }
         return try await Self.rows(names, of: client)
     }
 
+    /// Restarts of a lab cluster, and of other processes than members, happen as they are asked for.
+    func checksRestart(of names: [String], in cluster: ResolvedCluster?) -> Bool {
+        self.directory.isInstalled && names.allSatisfy { cluster?[$0] != nil }
+    }
+
     /// A member goes to another store through an upgrade, which prepares it.
-    private func restart(_ name: String, with changes: MemberChanges, isForced: Bool) async throws {
-        let cluster = changes.units.cluster
+    private func restart(
+        _ step: PlannedStep.Restart,
+        with changes: MemberChanges,
+        isForced: Bool
+    ) async throws {
+        let (cluster, name) = (changes.units.cluster, step.member)
         guard let store = cluster[name]?.nextStore else {
-            return try await changes.restartAndWait(name)
+            return try await changes.restartAndWait(step)
         }
         let operation = ClusterOperation.upgrade([.member(name)], store: nil, binary: store.binary)
         try await self.directory.client.perform(
@@ -96,15 +105,18 @@ extension ClusterActions {
     }
 
     /// Runs `body` under the hosts' lock, if the cluster has one.
-    private func withChanges(
+    @discardableResult
+    func withChanges<Value>(
         note: @escaping (String) -> Void = { _ in },
-        _ body: (MemberChanges) async throws -> Void
-    ) async throws {
+        _ body: (MemberChanges) async throws -> Value
+    ) async throws -> Value {
         try await self.directory.withHostLock {
             // The lock may have brought a newer record, and so ended the supervisor.
             _ = try await self.directory.runningClient()
             let units = try await UnitStatus(of: self.directory)
-            try await body(MemberChanges(directory: self.directory, units: units, progress: note))
+            return try await body(
+                MemberChanges(directory: self.directory, units: units, progress: note)
+            )
         }
     }
 }

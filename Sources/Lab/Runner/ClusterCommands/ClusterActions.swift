@@ -3,6 +3,7 @@ import ClusterModel
 import Launchers
 import Chaos
 package import Faults
+import Planning
 import Platform
 package import Supervision
 
@@ -55,10 +56,11 @@ package struct ClusterActions: Sendable {
             if case .forceNewCluster(let survivor) = request.fault.operation,
                 self.directory.isInstalled
             {
-                try await self.directory.withHostLock {
+                try await self.withChanges { changes in
                     try await Rebuild(directory: self.directory).run(
-                        from: survivor,
-                        isForced: request.fault.isForced
+                        from: Rebuild.source(survivor, in: changes.units),
+                        isForced: request.fault.isForced,
+                        with: changes
                     )
                 }
             } else {

@@ -30,8 +30,6 @@ package struct ClusterDown: Sendable {
 
         /// Whether the cluster can be started again.
         var hasData = true
-        /// Whether `tern down -v` would delete the backups of a timer.
-        var hasDeletableBackups = false
         /// Whether it is a local cluster that was never installed.
         var isDisposable = true
 
@@ -45,9 +43,13 @@ package struct ClusterDown: Sendable {
         }
     }
 
-    private let directory: ClusterDirectory
+    static let lostHostAdvice = "retry later, or add --force to leave its member as it is"
+
+    let directory: ClusterDirectory
     private let catalog: ClusterCatalog
     private let isForced: Bool
+    /// Whether the user has agreed that the timer's backups go with the data.
+    package var mayDeleteBackups = false
 
     /// With `isForced`, hosts that cannot be reached are left as they are.
     package init(
@@ -60,13 +62,15 @@ package struct ClusterDown: Sendable {
         self.catalog = catalog
     }
 
-    /// Whether the timer's backups outlast the data, because the user chose their directory.
+    /// Whether the timer's backups outlast the data: the user has not agreed, or chose their directory.
     package var keepsBackups: Bool {
         guard let cluster = try? self.directory.cluster(), cluster.backsUpLocally else {
             return false
         }
         let paths = [cluster.backupDirectory, cluster.snapshotDirectory]
-        return !self.catalog.owns(self.directory) || paths.contains(where: Files.isLink)
+        let hasBackups = (try? Files.list(cluster.snapshotDirectory).isEmpty) == false
+        return hasBackups && !self.mayDeleteBackups || !self.catalog.owns(self.directory)
+            || paths.contains(where: Files.isLink)
     }
 
     /// Ends the supervisor and all it owns; with `deletesData` removes data, logs and definition too.
@@ -83,14 +87,7 @@ package struct ClusterDown: Sendable {
         var result = Result(name: name ?? "")
         result.hasData = !deletesData
         result.isDisposable = !(cluster?.protectsData ?? false)
-        result.hasDeletableBackups = cluster?.backups != nil && !self.keepsBackups
-        if deletesData, cluster?.hasForeignUnits == true {
-            throw ControlError(
-                "the lab does not delete the data of units that it did not render; forget the cluster"
-                    + " with tern units uninstall \(result.name)",
-                exitCode: 64
-            )
-        }
+        if deletesData { try cluster?.checkDataIsDeletable() }
         // A supervisor removes its units, unless it was killed or could not reach a host.
         let mayHaveUnits =
             cluster?.isInstalled == true
@@ -99,7 +96,7 @@ package struct ClusterDown: Sendable {
         let units = try await self.units(
             of: cluster,
             ifNeeded: mayHaveUnits || deletesData,
-            advice: { _ in "retry later, or add --force to leave its member as it is" },
+            advice: { _ in Self.lostHostAdvice },
             &result
         )
         if self.directory.isInstalled { try await self.stopInstalled(&result) }
@@ -145,7 +142,7 @@ package struct ClusterDown: Sendable {
     }
 
     /// The units of a cluster under systemd, after a check that their hosts can be reached.
-    private func units(
+    func units(
         of cluster: ResolvedCluster?,
         ifNeeded isNeeded: Bool,
         advice: (_ lostHosts: [String]) -> String,
@@ -184,10 +181,7 @@ package struct ClusterDown: Sendable {
 
     /// Removes an installed cluster's units and keeps its data; a cluster with its own units is only forgotten.
     package func uninstall() async throws -> Result {
-        guard var cluster = try self.directory.cluster(), cluster.isInstalled == true else {
-            throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
-        }
-        try self.directory.checkIsNotBetweenUnits()
+        var cluster = try self.installedCluster()
         var result = Result(name: cluster.name)
         let units = try await self.units(
             of: cluster,
@@ -212,8 +206,32 @@ package struct ClusterDown: Sendable {
         return result
     }
 
+    func installedCluster() throws -> ResolvedCluster {
+        guard let cluster = try self.directory.cluster(), cluster.isInstalled == true else {
+            throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
+        }
+        try self.directory.checkIsNotBetweenUnits()
+        return cluster
+    }
+
     /// Returns the members to the units from which they were taken over, and forgets the cluster.
     package func handBack(progress: @escaping @Sendable (String) -> Void) async throws -> Result {
+        let (cluster, handOver, lost) = try await self.checkedHandBack(progress: progress)
+        try await self.directory.detachSupervisor()
+        try await handOver.toFormerUnits()
+        var result = Result(name: cluster.name)
+        let reached = try cluster.hosts().map(\.shell.name).filter { !lost.contains($0) }
+        result.add(.removed, reached.map { "units on \($0)" })
+        result.kept += lost.map { "everything on \($0), which cannot be reached" }
+        try await self.deleteData(nil, keepsLogs: false, &result)
+        try self.catalog.unregister(cluster.name, at: self.directory)
+        result.kept.append("its data, under its former units")
+        return result
+    }
+
+    func checkedHandBack(
+        progress: @escaping @Sendable (String) -> Void
+    ) async throws -> (ResolvedCluster, UnitHandOver, lostHosts: [String]) {
         guard let cluster = try self.directory.cluster(), cluster.keepsRecord else {
             throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
         }
@@ -240,18 +258,9 @@ package struct ClusterDown: Sendable {
                     + " --force to leave that host as it is, which may interrupt the service"
             )
         }
-        try await self.directory.detachSupervisor()
         var handOver = try UnitHandOver(of: cluster, in: self.directory, progress: progress)
         if self.isForced { handOver.force(without: lost) }
-        try await handOver.toFormerUnits()
-        var result = Result(name: cluster.name)
-        let reached = try cluster.hosts().map(\.shell.name).filter { !lost.contains($0) }
-        result.add(.removed, reached.map { "units on \($0)" })
-        result.kept += lost.map { "everything on \($0), which cannot be reached" }
-        try await self.deleteData(nil, keepsLogs: false, &result)
-        try self.catalog.unregister(cluster.name, at: self.directory)
-        result.kept.append("its data, under its former units")
-        return result
+        return (cluster, handOver, lost)
     }
 
     private func end(
@@ -400,6 +409,17 @@ package struct ClusterDown: Sendable {
         guard try Files.list(directory.path).isEmpty else { return }
         try Files.remove(directory.path)
         result.add(.deleted, ["directory \(directory.path)"])
+    }
+}
+
+extension ResolvedCluster {
+    func checkDataIsDeletable() throws {
+        guard self.hasForeignUnits else { return }
+        throw ControlError(
+            "the lab does not delete the data of units that it did not render; forget the cluster"
+                + " with tern units uninstall \(self.name)",
+            exitCode: 64
+        )
     }
 }
 

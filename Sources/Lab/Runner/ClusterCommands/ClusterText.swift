@@ -81,8 +81,7 @@ package enum ClusterText {
             let unfinished = result.unfinishedOperation.map {
                 ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
             }
-            let files = result.hasDeletableBackups ? "data and backups" : "data"
-            let deletion = "   or   tern down \(result.name) -v to delete the \(files)"
+            let deletion = "   or   tern down \(result.name) -v to delete the data"
             let next = "next:     tern up \(result.name)\(result.isDisposable ? deletion : "")"
             let hint = result.kept.isEmpty || !result.hasData ? [] : [next]
             let heading = result.removed.isEmpty ? "is already down" : "is down"

@@ -20,10 +20,10 @@ package struct ClusterUp: Sendable {
     /// What to do when the time is over.
     private static let advice = "; use --timeout to wait longer"
 
-    private var request: UpRequest
+    var request: UpRequest
     private let timeout: Duration
-    private let catalog: ClusterCatalog
-    private let progress: @Sendable (String) -> Void
+    let catalog: ClusterCatalog
+    let progress: @Sendable (String) -> Void
 
     /// An attempt to bring up what was asked for, reporting each step.
     package init(
@@ -59,17 +59,20 @@ package struct ClusterUp: Sendable {
                 try self.catalog.register(cluster.name, at: directory)
                 try up.request.choose(nil, in: self.catalog)
             }
-            let takeOver = TakeOver(
-                in: directory,
-                catalog: self.catalog,
-                timeout: self.timeout,
-                progress: self.progress
-            )
-            if let name = try await takeOver.run(for: up.request) {
+            if let name = try await self.takeOver(in: directory).run(for: up.request) {
                 up.request = up.request.forKnownCluster(name)
             }
             return try await up.run(in: directory, since: begun)
         }
+    }
+
+    func takeOver(in directory: ClusterDirectory) -> TakeOver {
+        TakeOver(
+            in: directory,
+            catalog: self.catalog,
+            timeout: self.timeout,
+            progress: self.progress
+        )
     }
 
     private func run(
@@ -78,7 +81,8 @@ package struct ClusterUp: Sendable {
     ) async throws -> Result {
         if self.request.installs {
             try await directory.awaitStartingSupervisor()
-            try await self.detach(from: directory)
+            try self.checkCanDetach(from: directory)
+            try await directory.detachSupervisor()
         } else {
             try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
         }
@@ -107,7 +111,7 @@ package struct ClusterUp: Sendable {
             }
             let wasUp = before.members.contains(where: \.process.state.hasProcess)
             try await self.resumeOperation(of: directory.cluster(), in: directory)
-            try await self.converge(directory)
+            try await self.convergence(of: directory).run()
             let status = try await directory.fullStatus()
             return Self.result(status, wasUp: wasUp || !directory.isInstalled, since: begun)
         }
@@ -148,15 +152,8 @@ package struct ClusterUp: Sendable {
             // Somebody may have put a backup where the members of a new cluster look for their data.
             hadData = hadData || cluster.localStorage.contains(where: Files.exists)
             hadData = hadData || cluster.localBackupStorage.contains(where: Files.exists)
-            try cluster.checkIsLaunchable()
-            if self.request.installs { cluster.backupProgram = StoreBinary.ternctl }
-            try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
-            let units = try await self.survey(&cluster, hasRealData: hasRealData)
+            let units = try await self.examine(&cluster, after: previous)
             hadData = hadData || units.contains { $0.occupiedPath != nil }
-            try cluster.checkOwnership(of: units, recorded: previous)
-            try await cluster.checkNewWALDirectories()
-            if self.request.installs { try await InstalledUnits(cluster).checkMembersCanEnter() }
-            try cluster.checkStorageIsUnshared(in: self.catalog)
             if units.contains(where: \.isActive) {
                 // Members that were running before keep running after a failure.
                 needsUndo = false
@@ -181,6 +178,43 @@ package struct ClusterUp: Sendable {
         }
     }
 
+    /// Completes a cluster with what its hosts have, and throws if it cannot run there.
+    func examine(
+        _ cluster: inout ResolvedCluster,
+        after previous: ResolvedCluster?
+    ) async throws -> [HostSurvey.Unit] {
+        try cluster.checkIsLaunchable()
+        if self.request.installs { cluster.backupProgram = StoreBinary.ternctl }
+        try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
+        let units = try await self.survey(&cluster, hasRealData: previous?.protectsData ?? false)
+        try cluster.checkOwnership(of: units, recorded: previous)
+        try await cluster.checkNewWALDirectories()
+        if self.request.installs { try await InstalledUnits(cluster).checkMembersCanEnter() }
+        try cluster.checkStorageIsUnshared(in: self.catalog)
+        return units
+    }
+
+    /// Throws if units are installed already, and this machine lacks their state or their secrets.
+    func checkHosts(
+        of described: ResolvedCluster,
+        after previous: ResolvedCluster?,
+        _ units: [HostSurvey.Unit]
+    ) async throws {
+        guard described.keepsRecord, units.contains(where: \.isInstalled) else { return }
+        if previous == nil, let problem = try await HostComparison.all(of: described).outdatedState
+        {
+            throw ControlError(problem)
+        }
+        try await described.installers().filter { !$0.isFormer }.fetchSecrets()
+        let hadTLS = previous.map { $0.tls != nil } ?? true
+        if described.tls != nil, hadTLS {
+            try self.request.installation.checkAuthorityIsKnown(of: described)
+        }
+        if described.users != nil, previous == nil || previous?.users != nil {
+            try ClusterSecrets(described).requirePassword()
+        }
+    }
+
     /// The cluster to launch, after the checks of what its hosts have already.
     private func checkedChange(
         from previous: ResolvedCluster?,
@@ -189,25 +223,10 @@ package struct ClusterUp: Sendable {
         _ units: [HostSurvey.Unit]
     ) async throws -> ResolvedCluster {
         let options = self.request.installation
-        if described.keepsRecord, units.contains(where: \.isInstalled) {
-            if previous == nil,
-                let problem = try await HostComparison.all(of: described).outdatedState
-            {
-                throw ControlError(problem)
-            }
-            try await described.installers().filter { !$0.isFormer }.fetchSecrets()
-            let hadTLS = previous.map { $0.tls != nil } ?? true
-            if described.tls != nil, hadTLS { try options.checkAuthorityIsKnown(of: described) }
-            if described.users != nil, previous == nil || previous?.users != nil {
-                try ClusterSecrets(described).requirePassword()
-            }
-        }
-        guard let previous, previous.protectsData, previous.hasLastingUnits,
-            described.hasLastingUnits
-        else {
+        try await self.checkHosts(of: described, after: previous, units)
+        guard let previous, let change = FileChange(ofLasting: previous, to: described) else {
             return try await options.securing(described, after: nil)
         }
-        let change = FileChange(from: previous, to: described)
         try await change.check()
         var cluster = try await PeerChange(directory: directory, progress: self.progress)
             .planned(from: previous, to: change.new, consent: options.consent)
@@ -244,15 +263,14 @@ package struct ClusterUp: Sendable {
         )
     }
 
-    /// Ends the supervisor of an installed cluster, whose units are about to change.
-    private func detach(from directory: ClusterDirectory) async throws {
+    /// Only the members of an installed cluster go on without their supervisor.
+    func checkCanDetach(from directory: ClusterDirectory) throws {
         guard directory.isInstalled || !directory.isSupervised else {
             throw ControlError(
                 "cluster \(directory.name) is up; stop it first with tern down \(directory.name)",
                 exitCode: 64
             )
         }
-        try await directory.detachSupervisor()
     }
 
     /// Checks the hosts of a cluster under systemd, and notes whether its units are installed there.
@@ -264,6 +282,7 @@ package struct ClusterUp: Sendable {
         guard cluster.usesSystemd else { return [] }
         // Only the file can require a version. A package may have replaced the program of an upgrade.
         var required = cluster
+        if self.request.installs { required.isInstalled = true }
         for (index, member) in cluster.members.enumerated()
         where member.store != cluster.original[member.name]?.store {
             required.members[index].store?.version = nil
@@ -296,14 +315,14 @@ package struct ClusterUp: Sendable {
         return units
     }
 
-    private func converge(_ directory: ClusterDirectory) async throws {
-        try await Convergence(
+    func convergence(of directory: ClusterDirectory) -> Convergence {
+        Convergence(
             directory: directory,
             timeout: self.timeout,
             timeoutAdvice: Self.advice,
             startsStopped: !self.request.installs,
             progress: self.progress
-        ).run()
+        )
     }
 
     private func resumeOperation(
@@ -380,7 +399,7 @@ package struct ClusterUp: Sendable {
         defer { withExtendedLifetime(supervisor) {} }
         try await self.resumeOperation(of: cluster, in: directory)
         if cluster.protectsData, cluster.usesSystemd {
-            try await self.converge(directory)
+            try await self.convergence(of: directory).run()
             try await self.healQuotaAlarm(in: directory)
             return
         }
@@ -392,7 +411,7 @@ package struct ClusterUp: Sendable {
             )
         if cluster.container != nil { try await directory.client.send(.enforceContainers) }
         if cluster.hasLastingUnits {
-            try await self.converge(directory)
+            try await self.convergence(of: directory).run()
         } else if cluster.backups != nil {
             try await directory.client.send(.startBackups)
         }

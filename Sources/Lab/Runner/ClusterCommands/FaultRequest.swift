@@ -1,4 +1,5 @@
 package import Faults
+import Planning
 import Platform
 package import Supervision
 
@@ -32,12 +33,28 @@ package struct FaultRequest: Sendable {
             forMilliseconds: self.duration.map { Int(max(1, $0 / 1_000_000)) },
             seed: self.seed
         )
-        do {
-            if case .fault(let record) = try await client.send(request) { return record }
-        } catch let error as ControlError {
+        guard case .fault(let record) = try await self.send(request, to: client) else {
+            throw ControlError("the supervisor did not return the fault")
+        }
+        return record
+    }
+
+    /// The steps of an operation that passes its checks, and the members that it concerns.
+    func plan(of client: ControlClient) async throws -> ([PlannedStep], members: [String]) {
+        let request = ControlRequest.plan(fault: self.fault, seed: self.seed)
+        guard case .plan(let steps, let members) = try await self.send(request, to: client) else {
+            throw ControlError("the supervisor did not return the plan")
+        }
+        return (steps, members)
+    }
+
+    private func send(
+        _ request: ControlRequest,
+        to client: ControlClient
+    ) async throws -> ControlResponse {
+        do { return try await client.send(request) } catch let error as ControlError {
             let sentence = error.description.replacing("\(self.fault)", with: "\(self.typed)")
             throw ControlError(sentence, exitCode: error.exitCode)
         }
-        throw ControlError("the supervisor did not return the fault")
     }
 }

@@ -26,37 +26,50 @@ struct MemberChanges {
     @discardableResult
     func reach(
         _ goal: ClusterGoal,
-        restart: ((String) async throws -> Void)? = nil
+        restart: ((PlannedStep.Restart) async throws -> Void)? = nil
     ) async throws -> [PlannedStep] {
         var steps: [PlannedStep] = []
-        let reconciler = Reconciler {
-            self.units.observation(with: try await self.client.status())
-        } perform: { step in
-            try await self.perform(step, restart: restart)
+        try await self.reconcile(goal) { step in
+            switch step {
+            case .start(let names, let awaitsService):
+                try await self.start(names, awaitsService: awaitsService)
+            case .stop(let names): try await self.client.send(.stop(members: names))
+            case .restart(let step):
+                try await self.confirmQuorum(for: step)
+                if let restart {
+                    try await restart(step)
+                } else {
+                    try await self.client.send(.restart(members: [step.member]))
+                }
+            case .changeMembers, .restore: preconditionFailure("\(step) is an operation")
+            }
             steps.append(step)
-        }
-        do { try await reconciler.reach(goal) } catch let refusal as PlanRefusal {
-            throw self.error(for: refusal, in: try await self.client.status())
         }
         return steps
     }
 
-    private func perform(
-        _ step: PlannedStep,
-        restart: ((String) async throws -> Void)?
+    /// Reaches a goal whose steps the caller performs.
+    func reconcile(
+        _ goal: ClusterGoal,
+        perform: @escaping (PlannedStep) async throws -> Void
     ) async throws {
-        switch step {
-        case .start(let names, let awaitsService):
-            try await self.start(names, awaitsService: awaitsService)
-        case .stop(let names): try await self.client.send(.stop(members: names))
-        case .restart(let step):
-            try await self.confirmQuorum(for: step)
-            if let restart {
-                try await restart(step.member)
-            } else {
-                try await self.client.send(.restart(members: [step.member]))
-            }
+        let reconciler = Reconciler(
+            in: self.directory,
+            observe: { self.units.observation(with: try await self.client.status()) },
+            perform: perform
+        )
+        do { try await reconciler.reach(goal) } catch let refusal as PlanRefusal {
+            throw self.error(for: refusal, in: try await self.client.status())
         }
+    }
+
+    /// The steps towards some goals, and the error with which they would end.
+    func plan(_ goals: [ClusterGoal]) async throws -> ChangePlan {
+        let status = try await self.client.status()
+        let plan = Plan(towards: goals, from: self.units.observation(with: status))
+        var result = ChangePlan(of: self.cluster.name, plan.steps.map { $0.phrase() })
+        result.refusal = plan.refusal.map { self.error(for: $0, in: status) }
+        return result
     }
 
     private func start(_ names: [String], awaitsService: Bool) async throws {
@@ -88,15 +101,41 @@ struct MemberChanges {
     }
 
     /// Restarts a member, and returns when it is seen to serve with its settings.
-    func restartAndWait(_ name: String) async throws {
-        try await StartedMembers([name], of: self.client).restart(within: self.timeout)
-            .forEach(self.progress)
-        guard let host = self.units.hosts.first(where: { $0.outdatedMembers.contains(name) }),
-            await HostComparison(host.installer).outdatedMembers.contains(name)
-        else { return }
+    func restartAndWait(_ step: PlannedStep.Restart) async throws {
+        let name = step.member
+        let host = self.units.hosts.first { $0.outdatedMembers.contains(name) }
+        if let host {
+            try await self.directory.writeUnit(of: name, on: host).forEach(self.progress)
+        }
+        do {
+            try await StartedMembers([name], of: self.client).restart(within: self.timeout)
+                .forEach(self.progress)
+        } catch let error as ControlError {
+            guard step.revertsOnFailure, let host, try await self.revert(name, on: host) else {
+                throw error
+            }
+            throw ControlError("\(error). It serves with its old settings again")
+        }
+        guard let host, await HostComparison(host.installer).outdatedMembers.contains(name) else {
+            return
+        }
         throw ControlError(
             "\(name) has started with its old settings again; write its unit with tern up \(self.cluster.name)"
         )
+    }
+
+    /// Returns whether the member serves with the files that it had before its restart.
+    private func revert(_ name: String, on host: HostComparison) async throws -> Bool {
+        guard self.cluster.isInstalled == true, self.cluster[name]?.formerPeerURL == nil,
+            try await !UnitStatus(of: self.directory).isOvertaken,
+            try await host.revertUnit(of: name)
+        else { return false }
+        self.progress("giving \(name) its old settings back")
+        try await self.client.send(.restart(members: [name]))
+        // Only a new supervisor finds a member at its old client URL.
+        try await self.directory.detachSupervisor()
+        let client = try await self.directory.runningClient()
+        return (try? await StartedMembers([name], of: client).start(within: self.timeout)) != nil
     }
 
     private func error(for refusal: PlanRefusal, in status: ClusterStatus) -> any Error {
@@ -105,6 +144,10 @@ struct MemberChanges {
         case .unfitRelease(let name):
             return ControlError(self.units.releaseObstacle(to: name, in: status) ?? "")
         case .needsConsent(let names): return ConsentNeeded(members: names)
+        case .absentVoter, .secondCluster, .lostHosts, .newerWrites:
+            let reason = self.cluster.text(of: refusal, in: self.units.observation(with: status))
+            guard case .newerWrites = refusal else { return ControlError(reason) }
+            return ControlError("\(reason); use --force to skip this check")
         case .quorum(let name, let shortfall):
             if let cause = status.cannotSee {
                 return self.refusal(toRestart: name, "the lab \(cause)")

@@ -179,12 +179,13 @@ package struct HostSurvey: Sendable {
 
     private var account: [Doctor.Finding] {
         guard let user = self.cluster.systemd.user, self.facts["account"] == nil else { return [] }
+        guard self.cluster.isInstalled != true else { return [] }
         return [
             self.finding(
                 "account",
                 .fail,
                 "there is no user \(user)",
-                "create it, or change systemd.user"
+                "tern units install creates it; otherwise do that, or change systemd.user"
             )
         ]
     }

@@ -5,8 +5,15 @@ import Planning
 ///
 /// Its rules use none of the planner's.
 struct ModelCluster {
+    /// The members as an operator or a host knows them.
+    struct Record: Equatable {
+        var number = 1
+        var names: [String] = []
+    }
+
     struct Member {
         let name: String
+        var record = Record()
         var isRunning = true
         var hasData = true
         var isPoweredOn = true
@@ -29,13 +36,18 @@ struct ModelCluster {
     }
 
     var members: [Member]
+    /// The hosts of former members.
+    private(set) var retired: [Member] = []
+    /// Whether no member can start with the settings of the file.
+    var hasBadSettings = false
     /// The voters that were added by hand, and never start.
     var strangers = 0
     private(set) var leader: String?
     private(set) var elections = 0
 
     init(size: Int) {
-        self.members = (1...size).map { Member(name: "n\($0)") }
+        let record = Record(names: (1...size).map { "n\($0)" })
+        self.members = record.names.map { Member(name: $0, record: record) }
         self.elect()
     }
 
@@ -49,7 +61,29 @@ struct ModelCluster {
         for index in self.members.indices where self.members[index].name == name {
             change(&self.members[index])
         }
+        for index in self.retired.indices where self.retired[index].name == name {
+            change(&self.retired[index])
+            self.retired[index].isRunning = false
+        }
         self.elect()
+    }
+
+    var hosts: [Member] { self.members + self.retired }
+
+    /// The newest record that an operator finds, starting from the hosts of the one that they remember.
+    func refreshed(_ cached: Record) -> Record {
+        let found = self.hosts.filter { $0.isReachable && cached.names.contains($0.name) }.map(
+            \.record
+        )
+        guard let newer = found.max(by: { $0.number < $1.number }), newer.number > cached.number
+        else {
+            return cached
+        }
+        return self.refreshed(newer)
+    }
+
+    mutating func publish(_ record: Record, to names: [String]) {
+        for name in names { self.change(name) { if $0.isReachable { $0.record = record } } }
     }
 
     mutating func elect() {
@@ -59,8 +93,14 @@ struct ModelCluster {
         self.elections += 1
     }
 
-    var observation: ObservedCluster {
-        let members = self.members.map { real in
+    var observation: ObservedCluster { self.observation(of: self.members.map(\.name)) }
+
+    /// What the lab sees with a record of these members. Only one that answers can name the others.
+    func observation(of names: [String]) -> ObservedCluster {
+        let known = self.hosts.filter { names.contains($0.name) }
+        let others: [ObservedCluster.Service] =
+            self.members.filter { !names.contains($0.name) }.map { _ in .unknown }
+        let members = known.map { real in
             var member = ObservedCluster.Member(real.name)
             member.isHostReachable = real.isReachable
             member.process = !real.isReachable ? .unknown : real.isRunning ? .running : .absent
@@ -81,6 +121,7 @@ struct ModelCluster {
         return ObservedCluster(
             members,
             unrecordedVoters: .init(repeating: .down, count: self.strangers)
+                + (known.contains(where: \.answers) ? others : [])
         )
     }
 
@@ -92,9 +133,8 @@ struct ModelCluster {
         guard !member.hasUnfitRelease || isForced else {
             throw Violation(description: "\(name) was started on a release that does not fit")
         }
-        self.change(name) {
-            ($0.isRunning, $0.isOutdated, $0.wasStopped) = (!$0.hasUnfitRelease, false, false)
-        }
+        let fails = member.hasUnfitRelease || self.hasBadSettings
+        self.change(name) { ($0.isRunning, $0.isOutdated, $0.wasStopped) = (!fails, false, false) }
     }
 
     mutating func stop(_ name: String, mayEndQuorum: Bool) throws(Violation) {
@@ -105,47 +145,76 @@ struct ModelCluster {
         }
     }
 
-    /// Throws if the store or the lab would refuse it, or if it loses more than it must.
-    mutating func follow(_ remedy: Remedy) throws(Violation) {
-        func require(_ condition: Bool, _ problem: String) throws(Violation) {
-            if !condition { throw Violation(description: "\(remedy) \(problem)") }
+    /// Returns false if the store or a host refuses.
+    mutating func perform(_ change: MembershipChange, isForced: Bool) throws(Violation) -> Bool {
+        let name = change.member
+        guard self.hasQuorum else { return false }
+        switch change {
+        case .add: self.members.append(Member(name: name, isRunning: false))
+        case .promote: return false
+        case .remove:
+            guard self.members.map(\.name) != [name] else { return false }
+            self.retire([name])
+        case .replace:
+            guard self[name]?.isReachable == true, self.members.count > 1 else { return false }
+            self.change(name) {
+                ($0.isRunning, $0.hasData, $0.hasUnfitRelease) = (false, true, false)
+            }
         }
-        switch remedy {
-        case .remove(let names):
-            try require(self.hasQuorum, "needs a quorum")
-            try require(
-                !names.contains { self[$0]?.answers == true },
-                "removes a member that answers"
-            )
-            self.members.removeAll { names.contains($0.name) }
-        case .replace(let name, let others):
-            try require(self.hasQuorum, "needs a quorum")
-            self.members.removeAll { others.contains($0.name) }
-            try require(self.members.allSatisfy { $0.votes || $0.name == name }, "needs all others")
-            self.members = self.members.map { $0.name == name ? Member(name: name) : $0 }
-        case .forceNewCluster(let name, let dropsLostHosts):
-            try require(self[name].map { $0.hasData && $0.isReachable } == true, "has no files")
-            try require(dropsLostHosts || self.members.allSatisfy(\.isReachable), "is refused")
-            try require(!self.hasQuorum, "gives up a quorum")
-            try self.refound()
-        case .restoreBackup:
-            try require(!self.members.contains { $0.hasData && $0.isReachable }, "ignores a copy")
-            try self.refound()
+        guard isForced || self.members.contains(where: { $0.hasData && $0.name != name }) else {
+            throw Violation(description: "\(change) deleted the last copy")
         }
+        guard isForced || self.hasQuorum else {
+            throw Violation(description: "\(change) ended the quorum")
+        }
+        let others = self.members.filter { $0.name != name }
+        guard
+            isForced || change == .remove(name) || others.allSatisfy(\.votes) && self.strangers == 0
+        else { throw Violation(description: "the store rejects \(change) after it has begun") }
+        try self.start(name, isForced: false)
+        self.elect()
+        return true
+    }
+
+    /// Starts the kept members as a new cluster.
+    mutating func restore(
+        from source: RestoreSource,
+        keeping kept: [String],
+        isForced: Bool
+    ) throws(Violation) {
+        if case .survivor(let name) = source {
+            guard self.hosts.contains(where: { $0.name == name && $0.hasData && $0.isReachable })
+            else {
+                throw Violation(description: "\(name) has no files to restore")
+            }
+            guard isForced || !self.hasQuorum else {
+                throw Violation(description: "the restore from \(name) gave up a quorum")
+            }
+        }
+        let left = self.members.filter { !kept.contains($0.name) || !$0.isReachable }
+        if let other = left.first(where: { $0.answers || $0.isRunning && !isForced }) {
+            throw Violation(description: "\(other.name) goes on as a second cluster")
+        }
+        let restored = self.hosts.filter { kept.contains($0.name) }
+        self.retire(left.map(\.name))
+        self.retired.removeAll { kept.contains($0.name) }
+        self.members = restored.map { Member(name: $0.name, record: $0.record) }
+        self.strangers = 0
         self.elect()
     }
 
-    private mutating func refound() throws(Violation) {
-        if let other = self.members.first(where: { !$0.isReachable && $0.answers }) {
-            throw Violation(description: "\(other.name) goes on as a second cluster")
+    /// The data stays on a host that cannot be reached.
+    private mutating func retire(_ names: [String]) {
+        for var member in self.members where names.contains(member.name) {
+            (member.isRunning, member.hasData) = (false, member.hasData && !member.isReachable)
+            self.retired.append(member)
         }
-        self.members = self.members.filter(\.isReachable).map { Member(name: $0.name) }
-        self.strangers = 0
+        self.members.removeAll { names.contains($0.name) }
     }
 
     mutating func suffer(by random: inout SeededRandom) {
-        let name = self.members[random.below(self.members.count)].name
-        switch random.below(10) {
+        let name = self.hosts[random.below(self.hosts.count)].name
+        switch random.below(11) {
         case 0: self.change(name) { $0.isRunning = false }
         case 1: self.change(name) { ($0.isRunning, $0.hasData) = (false, false) }
         case 2: self.change(name) { ($0.isRunning, $0.isPoweredOn) = (false, false) }
@@ -158,6 +227,7 @@ struct ModelCluster {
             self.strangers = 1
             self.elect()
         default:
+            self.hasBadSettings = random.chance(0.3)
             for index in self.members.indices { self.members[index].isOutdated = true }
         }
     }

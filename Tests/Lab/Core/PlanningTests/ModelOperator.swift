@@ -10,20 +10,25 @@ struct ModelOperator {
     var changesLeft = Int.max
     private(set) var steps: [PlannedStep] = []
 
-    init(_ cluster: ModelCluster) { self.cluster = cluster }
+    /// The records that this operator and a colleague remember.
+    private var record: ModelCluster.Record
+    private var colleague: ModelCluster.Record
+
+    init(_ cluster: ModelCluster) {
+        self.cluster = cluster
+        (self.record, self.colleague) = (cluster.members[0].record, cluster.members[0].record)
+    }
+
+    private var observation: ObservedCluster { self.cluster.observation(of: self.record.names) }
 
     /// Nothing in the model passes by itself, so no wait helps.
     @discardableResult
     mutating func run(_ goal: ClusterGoal) throws(Violation) -> PlanRefusal? {
         self.steps = []
         while self.changesLeft > 0 {
-            var decision = Planner.next(
-                towards: goal,
-                in: self.cluster.observation,
-                after: self.steps
-            )
-            if case .wait(let last) = decision { decision = last }
-            switch decision {
+            switch Planner.next(towards: goal, in: self.observation, after: self.steps)
+                .withoutWaiting
+            {
             case .done: return nil
             case .wait: throw Violation(description: "a wait has no end")
             case .refuse(let refusal): return refusal
@@ -59,43 +64,90 @@ struct ModelOperator {
                 self.cluster.change(name) { $0.wasStopped = goal != .stopAll && !$0.isRunning }
             }
         case .restart(let restart):
-            try self.cluster.stop(restart.member, mayEndQuorum: self.permitsOutage(goal))
-            guard self.changesLeft > 0 else { return }
-            self.changesLeft -= 1
-            let isForced = if case .restart(_, .forced) = goal { true } else { false }
-            try self.cluster.start(restart.member, isForced: isForced)
+            try self.perform(restart, towards: goal)
+        case .changeMembers(let change):
+            let isForced = goal == .changeMembers(change, isForced: true)
+            let others = self.record.names.filter { $0 != change.member }
+            // The lab never removes or replaces the only member of its record.
+            guard !others.isEmpty, try self.cluster.perform(change, isForced: isForced) else {
+                return self.changesLeft = 0
+            }
+            self.publish(change == .remove(change.member) ? others : others + [change.member])
+        case .restore(let source, let dropped):
+            let kept = self.record.names.filter { !dropped.contains($0) }
+            let isForced = goal == .restore(source, isForced: true)
+            try self.cluster.restore(from: source, keeping: kept, isForced: isForced)
+            self.publish(kept)
         }
+    }
+
+    private mutating func perform(
+        _ restart: PlannedStep.Restart,
+        towards goal: ClusterGoal
+    ) throws(Violation) {
+        let (name, before) = (restart.member, self.observation[restart.member])
+        try self.cluster.stop(name, mayEndQuorum: self.permitsOutage(goal))
+        guard self.changesLeft > 0 else { return }
+        self.changesLeft -= 1
+        let isForced = if case .restart(_, .forced) = goal { true } else { false }
+        try self.cluster.start(name, isForced: isForced)
+        guard self.cluster[name]?.isRunning == false else { return }
+        // The command ends with this failure.
+        self.changesLeft = 0
+        if restart.revertsOnFailure {
+            self.cluster.change(name) { ($0.isRunning, $0.isOutdated) = (true, true) }
+        } else if before?.settings == .outdated, before?.service.serves == true {
+            throw Violation(description: "\(name) stays down with its new settings")
+        }
+    }
+
+    private mutating func publish(_ names: [String]) {
+        let hosts = self.record.names + names
+        self.record = ModelCluster.Record(number: self.record.number + 1, names: names)
+        self.cluster.publish(self.record, to: hosts)
     }
 
     private func permitsOutage(_ goal: ClusterGoal) -> Bool {
         switch goal {
         case .stopAll, .stop(_, hasConsent: true), .restart(_, .forced): true
-        case .restart(_, .ifUnavoidable): self.cluster.members.count < 3
+        case .restart(_, .ifUnavoidable): self.record.names.count < 3
         default: false
         }
     }
 
     mutating func runAnyCommand(by random: inout SeededRandom) throws(Violation) {
-        let names = self.cluster.members.map(\.name).filter { _ in random.chance(0.6) }
+        if random.chance(0.3) { (self.record, self.colleague) = (self.colleague, self.record) }
+        self.record = self.cluster.refreshed(self.record)
+        let names = self.record.names.filter { _ in random.chance(0.6) }
+        let name = self.record.names[random.below(self.record.names.count)]
+        let changes: [MembershipChange] = [
+            .add("n\(self.cluster.hosts.count + 1)", isLearner: false), .remove(name),
+            .replace(name),
+        ]
         let downtimes: [ClusterGoal.Downtime] = [.never, .afterConsent, .ifUnavoidable, .forced]
         let goals: [ClusterGoal] = [
             .startAll(includingStopped: true), .startAll(includingStopped: false), .start(names),
             .stop(names, hasConsent: random.chance(0.2)), .stopAll,
             .restart(names, downtimes[random.below(4)]), .restart(names, .never),
+            .changeMembers(changes[random.below(3)], isForced: false),
+            .changeMembers(changes[random.below(3)], isForced: random.chance(0.2)),
+            .restore(random.chance(0.5) ? .backup : .survivor(name), isForced: random.chance(0.3)),
         ]
         self.changesLeft = random.chance(0.3) ? 1 + random.below(4) : .max
         try self.run(goals[random.below(goals.count)])
     }
 
-    /// Heals the network, and then follows all advice until `tern up` succeeds.
+    /// Heals the network, corrects the file and the record, and then follows all advice until `tern up` succeeds.
     mutating func recover() throws(Violation) {
-        self.changesLeft = .max
+        self.cluster.hasBadSettings = false
+        self.record.names = self.cluster.members.map(\.name)
         for member in self.cluster.members {
             self.cluster.change(member.name) { ($0.isHidden, $0.isIsolated) = (false, false) }
         }
         for _ in 0..<20 {
+            self.changesLeft = .max
             let refusal = try self.run(.startAll(includingStopped: true))
-            let seen = self.cluster.observation
+            let seen = self.observation
             if case .unfitRelease(let name) = refusal {
                 self.cluster.change(name) { $0.hasUnfitRelease = false }
             } else if self.cluster.strangers > 0, self.cluster.hasQuorum {
@@ -111,9 +163,38 @@ struct ModelOperator {
         throw Violation(description: "no advice leads to a healthy cluster")
     }
 
+    /// Throws if the planner or the store refuses it, or if it loses more than it must.
+    private mutating func follow(_ remedy: Remedy) throws(Violation) {
+        func removals(of names: [String]) -> [ClusterGoal] {
+            names.map { .changeMembers(.remove($0), isForced: false) }
+        }
+        let hasLostHost = self.cluster.members.contains { !$0.isReachable }
+        let hasCopy = self.cluster.members.contains { $0.hasData && $0.isReachable }
+        let goals: [ClusterGoal]
+        switch remedy {
+        case .remove(let names) where names.contains(where: { self.cluster[$0]?.answers == true }):
+            throw Violation(description: "\(remedy) removes a member that answers")
+        case .forceNewCluster where self.cluster.hasQuorum, .restoreBackup where hasCopy:
+            throw Violation(description: "\(remedy) loses more than it must")
+        case .remove(let names): goals = removals(of: names)
+        case .replace(let name, let others):
+            goals = removals(of: others) + [.changeMembers(.replace(name), isForced: false)]
+        case .forceNewCluster(let name, let dropsLostHosts):
+            goals = [.restore(.survivor(name), isForced: dropsLostHosts)]
+        // The refusal without --force names that option.
+        case .restoreBackup: goals = [.restore(.backup, isForced: hasLostHost)]
+        }
+        for goal in goals {
+            if let refusal = try self.run(goal) {
+                throw Violation(description: "\(remedy) is refused with \(refusal)")
+            }
+            guard self.changesLeft > 0 else { throw Violation(description: "\(remedy) fails") }
+        }
+    }
+
     /// Without a remedy, the advice is to repair ssh.
     private mutating func follow(_ remedy: Remedy?) throws(Violation) {
-        if let remedy { return try self.cluster.follow(remedy) }
+        if let remedy { return try self.follow(remedy) }
         let hasControl = self.cluster.members.allSatisfy { $0.isReachable || !$0.answers }
         if hasControl, self.cluster.members.contains(where: \.isReachable) {
             throw Violation(description: "there is no remedy, although a host can be reached")

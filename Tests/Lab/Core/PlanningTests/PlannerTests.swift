@@ -13,7 +13,7 @@ import Testing
             var random = SeededRandom(seed: seed)
             var user = ModelOperator(ModelCluster(size: 1 + random.below(5)))
             do {
-                for _ in 0..<random.below(12) {
+                for _ in 0..<random.below(16) {
                     if random.chance(0.5) {
                         user.cluster.suffer(by: &random)
                     } else {
@@ -92,6 +92,52 @@ import Testing
         for name in ["n1", "n2", "n3"] { user.cluster.change(name) { $0.isIsolated = true } }
         #expect(try user.run(.restart(["n1", "n2", "n3"], .never)) == nil)
         #expect(self.restarted(by: user) == ["n1", "n2", "n3"])
+    }
+
+    @Test func `a plan has the steps that a command takes`() throws {
+        for seed in 1...UInt64(2_000) {
+            var random = SeededRandom(seed: seed)
+            var cluster = ModelCluster(size: 3 + random.below(3))
+            for member in cluster.members where random.chance(0.3) {
+                cluster.change(member.name) { $0.isRunning = false }
+            }
+            let names = cluster.members.map(\.name).filter { _ in random.chance(0.7) }
+            let plan = Plan(towards: [.restart(names, .afterConsent)], from: cluster.observation)
+            var user = ModelOperator(cluster)
+            #expect(try user.run(.restart(names, .afterConsent)) == plan.refusal, "seed \(seed)")
+            let planned = plan.steps.compactMap {
+                if case .restart(let step) = $0 { step.member } else { nil }
+            }
+            // Nobody knows which member will win an election.
+            #expect(
+                cluster.hasQuorum
+                    ? self.restarted(by: user) == planned
+                    : Set(self.restarted(by: user)) == Set(planned),
+                "seed \(seed)"
+            )
+        }
+    }
+
+    @Test func `one member grows through a learner`() {
+        var cluster = ModelCluster(size: 1).observation
+        func refusal(of change: MembershipChange) -> PlanRefusal? {
+            Plan(towards: [.changeMembers(change, isForced: false)], from: cluster).refusal
+        }
+        #expect(refusal(of: .add("n2", isLearner: false)) != nil)
+        #expect(refusal(of: .add("n2", isLearner: true)) == nil)
+        cluster.members.append(.init("n2", role: .nonVoter))
+        #expect(refusal(of: .promote("n2")) == nil)
+        cluster.change(["n2"]) { $0.service = .down }
+        #expect(refusal(of: .promote("n2")) != nil)
+    }
+
+    @Test func `a system whose quorum is unknown needs all its other members`() {
+        var cluster = ModelCluster(size: 5).observation
+        cluster.change(["n5"]) { ($0.process, $0.service) = (.absent, .down) }
+        #expect(cluster.shortfall(without: ["n2"]) == nil)
+        cluster.needsOnlyMajority = false
+        #expect(cluster.shortfall(without: ["n2"])?.absent == ["n5"])
+        #expect(cluster.shortfall(without: ["n5"]) == nil)
     }
 
     @Test func `a leader beside a voter that never started cannot remove it`() {

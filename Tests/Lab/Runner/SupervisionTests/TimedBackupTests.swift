@@ -40,12 +40,14 @@ import Testing
     }
 
     /// The output of `tern down -v`.
-    private func delete(_ cluster: ResolvedCluster) async throws -> String {
+    private func delete(_ cluster: ResolvedCluster, hasConsent: Bool = true) async throws -> String
+    {
         let catalog = ClusterCatalog(root: "\(self.scratch.path)/clusters")
         let directory = ClusterDirectory(path: cluster.stateDirectory)
         try directory.write(cluster, to: directory.clusterPath)
         try catalog.register("lab", at: directory)
-        let down = ClusterDown(catalog.directory(of: "lab"), catalog: catalog)
+        var down = ClusterDown(catalog.directory(of: "lab"), catalog: catalog)
+        down.mayDeleteBackups = hasConsent
         let result = try await down.run(deletesData: true)
         return ClusterText.down([result])
     }
@@ -56,6 +58,14 @@ import Testing
         let output = try await self.delete(cluster)
         #expect(output.contains("deleted backups in \(cluster.backupDirectory)"))
         #expect(!Files.exists(cluster.backupDirectory))
+    }
+
+    @Test func `down deletes no backup unasked`() async throws {
+        let cluster = try self.cluster()
+        try self.saveBackup(of: cluster)
+        let output = try await self.delete(cluster, hasConsent: false)
+        #expect(output.contains("kept    backups in \(cluster.backupDirectory)"))
+        #expect(try Files.list(cluster.snapshotDirectory) == ["first.db"])
     }
 
     @Test(arguments: [false, true])

@@ -17,9 +17,7 @@ extension FaultInjector {
         holder: String?,
         origin: FaultOrigin
     ) async throws -> (driver: any FaultDriver, action: FaultAction, requested: Int64) {
-        if let obstacle = self.capabilities?.obstacle(to: fault) {
-            throw ChaosError(.unusable, "\(fault)", obstacle)
-        }
+        try self.checkIsCapable(of: fault)
         let driver = try self.driver(for: fault)
         await driver.note(origin)
         let deadline = ContinuousClock.now + patience
@@ -48,6 +46,18 @@ extension FaultInjector {
                 try await Task.sleep(for: .milliseconds(50))
             }
         }
+    }
+
+    /// The members on which an operation would act now; throws if the cluster cannot take it.
+    package func action(of fault: Fault, seed: UInt64) async throws -> FaultAction {
+        try self.checkIsCapable(of: fault)
+        var resolver = await self.resolver(for: fault.targets, seed: seed)
+        return try resolver.action(of: fault)
+    }
+
+    private func checkIsCapable(of fault: Fault) throws {
+        guard let obstacle = self.capabilities?.obstacle(to: fault) else { return }
+        throw ChaosError(.unusable, "\(fault)", obstacle)
     }
 
     private var capabilities: Capabilities? {

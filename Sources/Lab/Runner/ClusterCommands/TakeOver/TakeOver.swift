@@ -34,12 +34,59 @@ struct TakeOver: Sendable {
             return known.name
         }
         guard request.installation.takesOver else { return nil }
-        if let known, known.formerUnits != nil, known.isInstalled == true {
-            self.progress(
-                "note: cluster \(known.name) was taken over already, so the file is not applied"
-            )
-            return known.name
+        if let known, self.isDone(known) { return known.name }
+        let cluster = try await self.planned(for: request, after: known)
+        let outage = cluster.voters.count < 3 ? ", which interrupts the service" : ""
+        try request.installation.consent.require(
+            "Take a backup, and restart the members under these units, one at a time\(outage)",
+            on: cluster
+        )
+        try await self.directory.detachSupervisor()
+        if !self.catalog.owns(self.directory) { try self.directory.checkIsOwn() }
+        try await self.backUp(cluster)
+        try Files.remove(self.directory.firstStartPath)
+        try await self.directory.publish(cluster)
+        try self.catalog.register(cluster.name, at: self.directory)
+        try await self.move(cluster)
+        return cluster.name
+    }
+
+    /// What `run` would do; nil if there is no takeover to do.
+    func plan(for request: UpRequest) async throws -> ChangePlan? {
+        let known = try? self.directory.cluster()
+        if let known, known.isBetweenUnits {
+            return try await self.handOver(of: known).plan(isToFormerUnits: false)
         }
+        guard request.installation.takesOver else { return nil }
+        if let known, self.isDone(known) { return ChangePlan(of: known.name, []) }
+        let cluster = try await self.planned(for: request, after: known)
+        var plan = try await self.handOver(of: cluster).plan(isToFormerUnits: false)
+        plan.steps.insert("save a backup in \(self.directory.path)", at: 0)
+        return plan
+    }
+
+    private func isDone(_ known: ResolvedCluster) -> Bool {
+        guard known.formerUnits != nil, known.isInstalled == true else { return false }
+        self.progress(
+            "note: cluster \(known.name) was taken over already, so the file is not applied"
+        )
+        return true
+    }
+
+    private func handOver(of cluster: ResolvedCluster) throws -> UnitHandOver {
+        try UnitHandOver(
+            of: cluster,
+            in: self.directory,
+            timeout: self.timeout,
+            progress: self.progress
+        )
+    }
+
+    /// Looks at the members, and shows the difference. It changes nothing.
+    private func planned(
+        for request: UpRequest,
+        after known: ResolvedCluster?
+    ) async throws -> ResolvedCluster {
         guard known?.keepsRecord != true else {
             throw ControlError(
                 "cluster \(self.directory.name) has the lab's units already; omit --take-over",
@@ -56,24 +103,6 @@ struct TakeOver: Sendable {
                 exitCode: 64
             )
         }
-        let cluster = try await self.planned(described, consent: request.installation.consent)
-        try await self.directory.detachSupervisor()
-        if !self.catalog.owns(self.directory) { try self.directory.checkIsOwn() }
-        try await self.backUp(cluster)
-        try Files.remove(self.directory.firstStartPath)
-        try await self.directory.publish(cluster)
-        try self.catalog.register(cluster.name, at: self.directory)
-        try await self.move(cluster)
-        return cluster.name
-    }
-
-    /// Looks at the members, shows the difference, and asks.
-    ///
-    /// It changes nothing.
-    private func planned(
-        _ described: ResolvedCluster,
-        consent: Consent
-    ) async throws -> ResolvedCluster {
         try await HostSurvey.all(of: described).checkAreReady(
             to: "taking over cluster \(described.name)"
         )
@@ -96,11 +125,6 @@ struct TakeOver: Sendable {
             }
         }
         running.flatMap(\.notes).forEach(self.progress)
-        let outage = cluster.voters.count < 3 ? ", which interrupts the service" : ""
-        try consent.require(
-            "Take a backup, and restart the members under these units, one at a time\(outage)",
-            on: cluster
-        )
         return cluster
     }
 
@@ -188,14 +212,8 @@ struct TakeOver: Sendable {
                     + " tern units uninstall \(cluster.name) --hand-back --force"
             )
         }
-        let handOver = try UnitHandOver(
-            of: cluster,
-            in: self.directory,
-            timeout: self.timeout,
-            progress: self.progress
-        )
         do {
-            try await handOver.toRenderedUnits()
+            try await self.handOver(of: cluster).toRenderedUnits()
         } catch let failure as UnitHandOver.StartFailure {
             self.progress("warning: \(failure)")
             _ = try await ClusterDown(self.directory, catalog: self.catalog).handBack(

@@ -98,17 +98,52 @@ struct UnitHandOver: Sendable {
         try await self.publish(.handedBack)
     }
 
-    private func move(
+    /// The moves that are left to do.
+    func plan(isToFormerUnits: Bool) async throws -> ChangePlan {
+        let (old, new) =
+            isToFormerUnits ? (\Place.rendered, \Place.former) : (\Place.former, \Place.rendered)
+        let plan = try await Plan(
+            towards: [self.goal(from: old, to: new)],
+            from: self.observation()
+        )
+        var result = ChangePlan(of: self.cluster.name, [])
+        for case .restart(let step) in plan.steps {
+            guard let place = self.places.first(where: { $0.rendered.name == step.member }) else {
+                continue
+            }
+            let units = [old, new].map { self.cluster.unitName(of: place[keyPath: $0]) }
+            result.steps.append("move \(step.member) from \(units[0]) to \(units[1])")
+        }
+        result.refusal = plan.refusal.map(self.error(for:))
+        return result
+    }
+
+    private func goal(
         from old: KeyPath<Place, ResolvedMember>,
         to new: KeyPath<Place, ResolvedMember>
-    ) async throws {
+    ) async throws -> ClusterGoal {
         var names: [String] = []
         for place in self.places {
             let state = try await self.state(of: place[keyPath: old], on: place.shell)
             if state == "inactive", await self.direct.serves(place[keyPath: new]) { continue }
             names.append(place.rendered.name)
         }
-        let reconciler = Reconciler(observe: self.observation) { step in
+        return .restart(names, self.isForced ? .forced : .ifUnavoidable)
+    }
+
+    private func error(for refusal: PlanRefusal) -> any Error {
+        guard case .quorum(let name, let shortfall) = refusal else { return refusal }
+        return ControlError(
+            "only \(shortfall.available) of \(shortfall.voters) voters would serve the lab, so \(name) was not stopped; repair"
+                + " the others and run the command again, or give up with tern units uninstall \(self.cluster.name) --hand-back --force"
+        )
+    }
+
+    private func move(
+        from old: KeyPath<Place, ResolvedMember>,
+        to new: KeyPath<Place, ResolvedMember>
+    ) async throws {
+        let reconciler = Reconciler(in: self.directory, observe: self.observation) { step in
             guard case .restart(let restart) = step,
                 let place = self.places.first(where: { $0.rendered.name == restart.member })
             else { return }
@@ -120,12 +155,9 @@ struct UnitHandOver: Sendable {
             )
         }
         do {
-            try await reconciler.reach(.restart(names, self.isForced ? .forced : .ifUnavoidable))
-        } catch PlanRefusal.quorum(let name, let shortfall) {
-            throw ControlError(
-                "only \(shortfall.available) of \(shortfall.voters) voters would serve the lab, so \(name) was not stopped; repair"
-                    + " the others and run the command again, or give up with tern units uninstall \(self.cluster.name) --hand-back --force"
-            )
+            try await reconciler.reach(self.goal(from: old, to: new))
+        } catch let refusal as PlanRefusal {
+            throw self.error(for: refusal)
         }
     }
 

@@ -49,6 +49,19 @@ struct Convergence: Sendable {
         for host in units.hosts { try await host.installer.writePassword() }
     }
 
+    /// What `run` would do on these hosts, which may be compared with a changed file.
+    func plan(on units: UnitStatus) async throws -> ChangePlan {
+        if let deletion = units.deletion { throw ControlError(deletion) }
+        let moved = units.cluster.members.filter { $0.formerPeerURL != nil }.map(\.name)
+        let outdated = units.hosts.flatMap(\.membersToRestart).filter { !moved.contains($0) }
+        var plan = try await self.changes(units).plan([
+            .restart(moved, .ifUnavoidable), .startAll(includingStopped: self.startsStopped),
+            .restart(outdated, .never),
+        ])
+        plan.steps = units.hosts.flatMap(\.plannedChanges) + plan.steps
+        return plan
+    }
+
     private func startTimers(_ units: UnitStatus) async throws {
         let tasks = units.hosts.map { host in Task { try await host.startUnits() } }
         try await tasks.values().joined().forEach(self.progress)
@@ -91,10 +104,10 @@ struct Convergence: Sendable {
         let changes = self.changes(try await UnitStatus(of: self.directory))
         try await pollUntil(within: .seconds(5)) { try await !self.client.status().leader.isEmpty }
         try await changes.reach(.restart(changes.units.hosts.flatMap(\.membersToRestart), .never)) {
-            name in
-            self.progress("restarting \(name) with its new settings")
-            do { try await changes.restartAndWait(name) } catch let error as ControlError {
-                throw await self.explained(error, ofRestarting: name)
+            step in
+            self.progress("restarting \(step.member) with its new settings")
+            do { try await changes.restartAndWait(step) } catch let error as ControlError {
+                throw await self.explained(error, ofRestarting: step.member)
             }
         }
     }
@@ -107,8 +120,7 @@ struct Convergence: Sendable {
             )
         }
         return ControlError(
-            "\(error). No other member was stopped, but their units have the same settings:"
-                + " correct the cluster file, and apply it again"
+            "\(error). No further member was changed; correct the cluster file, and apply it again"
         )
     }
 }

@@ -10,7 +10,10 @@ struct FileChange: Sendable {
     let new: ResolvedCluster
 
     /// Members stay on their stores if only an upgrade can prepare them for the file's.
-    init(from old: ResolvedCluster, to described: ResolvedCluster) {
+    ///
+    /// Nil unless the cluster has data that matters, and lasting units before and after.
+    init?(ofLasting old: ResolvedCluster, to described: ResolvedCluster) {
+        guard old.protectsData, old.hasLastingUnits, described.hasLastingUnits else { return nil }
         var new = described
         for member in described.members {
             let store = described.store(of: member)

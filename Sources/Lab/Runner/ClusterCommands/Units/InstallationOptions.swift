@@ -89,6 +89,13 @@ package struct InstallationOptions: Sendable {
         return secured
     }
 
+    /// What `securing` would do, for a dry run.
+    var plannedSteps: [String] {
+        (self.addsAuthority
+            ? ["create a CA, and restart the members one at a time so that they trust it"] : [])
+            + (self.clientsTrustNewAuthority ? ["give the members certificates of the new CA"] : [])
+    }
+
     /// The sentences that tell the user what to keep and to do about the CA.
     func notes(on cluster: ResolvedCluster, isFirst: Bool) -> [String] {
         let secrets = ClusterSecrets(cluster)

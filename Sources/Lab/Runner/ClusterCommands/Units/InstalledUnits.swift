@@ -1,4 +1,4 @@
-package import Launchers
+import Launchers
 package import ClusterModel
 import Clusters
 import Platform
@@ -71,12 +71,13 @@ package struct InstalledUnits: Sendable {
         }
         _ = try await self.onEachHost { installer in
             guard !installer.isFormer else { return }
-            if hasServed { try await HostComparison(installer).markMembers() }
             for member in withNewCopy where member.remoteHost == installer.shell.host {
                 try await installer.copyProgram(of: member, isTrial: false)
             }
+            let host = await HostComparison(installer)
+            if hasServed { try await host.markMembers() }
             try await installer.install(
-                installer.files(from: directory.unitsPath),
+                installer.files(from: directory.unitsPath, without: host.waitingUnits),
                 replacesPrograms: false
             )
             try await installer.reload()
@@ -147,27 +148,25 @@ package struct InstalledUnits: Sendable {
             .map { "data of \($0.name) in \($0.host):\($0.dataDirectory)" }
     }
 
-    /// Compares the installed files with rendered units.
-    package func differences(to units: [UnitRenderer.Unit]) async throws -> [Difference] {
+    /// Compares the installed files with those that an installation would write.
+    package func differences(toUnitsOf source: String) async throws -> [Difference] {
         var installed = self.cluster
         installed.isInstalled = true
+        let units = UnitRenderer(installed, source: source).all()
         var differences: [Difference] = []
         for installer in try installed.installers() {
             // A host without members may be gone.
             if installer.isFormer, await !installer.shell.isReachable() { continue }
-            let wanted = units.filter { installer.wantedUnits.contains($0.name) }.map {
-                ($0.name, $0.text)
+            var texts: [(path: String, text: String)] = []
+            for unit in units where installer.wantedUnits.contains(unit.name) {
+                texts.append((installer.path(of: unit.name), unit.text))
+                texts += unit.variables.map { [(installer.variablesPath(of: unit.name), $0)] } ?? []
             }
-            for (name, text) in wanted + installer.unwantedUnits.map({ ($0, "") }) {
-                let diff = try await installer.diff(ofFile: installer.path(of: name), to: text)
+            texts += installer.unwantedUnits.map { (installer.path(of: $0), "") }
+            for (path, text) in texts {
+                let diff = try await installer.diff(ofFile: path, to: text)
                 guard !diff.isEmpty else { continue }
-                differences.append(
-                    Difference(
-                        host: installer.shell.host,
-                        path: installer.path(of: name),
-                        diff: diff
-                    )
-                )
+                differences.append(Difference(host: installer.shell.host, path: path, diff: diff))
             }
         }
         return differences

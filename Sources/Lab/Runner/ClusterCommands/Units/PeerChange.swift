@@ -35,21 +35,34 @@ struct PeerChange: Sendable {
         }
         let empty = hosts.flatMap(\.emptyMembers)
         let isAgreed = new.rebuildsWithout.map { Set(empty).isSubset(of: $0) } ?? false
-        if isAgreed || empty.count == new.members.count { return new }
-        if new.rebuildsWithout == nil, try await self.canKeepQuorum(from: old, to: new, on: hosts) {
+        guard !isAgreed, let rebuild = try await self.rebuild(from: old, to: new, on: hosts) else {
             return new
+        }
+        try consent.require("Stop \(rebuild)", on: new)
+        cluster.rebuildsWithout = empty
+        return cluster
+    }
+
+    /// The rest of a sentence that begins with "stop"; nil if the change needs no rebuild.
+    func rebuild(
+        from old: ResolvedCluster,
+        to new: ResolvedCluster,
+        on hosts: [HostComparison]
+    ) async throws -> String? {
+        let empty = hosts.flatMap(\.emptyMembers)
+        guard new.members.contains(where: { $0.formerPeerURL != nil }),
+            empty.count < new.members.count
+        else { return nil }
+        if new.rebuildsWithout == nil, try await self.canKeepQuorum(from: old, to: new, on: hosts) {
+            return nil
         }
         try await Rebuild.check(new)
         let loss =
             new.hasQuorum(without: empty)
             ? "keeping every acknowledged write but no API v2 keys"
             : "losing any writes that only \(empty.joined(separator: ", ")) had"
-        try consent.require(
-            "Stop all members and rebuild the cluster from their data for the new peer URLs, under a new cluster ID, \(loss)",
-            on: new
-        )
-        cluster.rebuildsWithout = empty
-        return cluster
+        return
+            "all members and rebuild the cluster from their data for the new peer URLs, under a new cluster ID, \(loss)"
     }
 
     /// - Throws: `ControlError` if that depends on members that run, but do not answer the lab.
@@ -124,8 +137,9 @@ struct PeerChange: Sendable {
             throw ControlError(units.loss(in: try await self.directory.client.status()) ?? "")
         }
         let record = try await Rebuild(directory: self.directory, progress: self.progress).run(
-            from: usable,
-            of: units
+            from: .allMembers,
+            isForced: false,
+            with: changes
         )
         self.progress(FaultText.done(record, for: nil, consequence: nil, isVerbose: false))
         return true
@@ -144,13 +158,14 @@ struct PeerChange: Sendable {
             )
         }
         let moved = members.filter { $0.formerPeerURL != nil }
-        try await changes.reach(.restart(moved.map(\.name), .ifUnavoidable)) { name in
+        try await changes.reach(.restart(moved.map(\.name), .ifUnavoidable)) { step in
+            let name = step.member
             let url = changes.units.cluster[name].map { "\($0.advertisePeerURL)" } ?? ""
             self.progress("moving \(name) to \(url)")
             // A leader hands over while the others can still reach it.
             try await client.send(.stop(members: [name]))
             try await client.perform(Fault(.updateMember, .updateMember(.member(name))))
-            try await changes.restartAndWait(name)
+            try await changes.restartAndWait(step)
         }
     }
 }

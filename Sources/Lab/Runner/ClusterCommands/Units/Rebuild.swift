@@ -29,10 +29,30 @@ struct Rebuild: Sendable {
         }
     }
 
-    /// Stops the sources, and gives all members the newest data of those.
+    /// Gives all members the newest data of the source, if the planner allows that.
     ///
+    /// The caller has the hosts' lock.
+    func run(
+        from source: RestoreSource,
+        isForced: Bool,
+        with changes: MemberChanges
+    ) async throws -> FaultRecord {
+        let units = changes.units
+        let usable = units.cluster.members.filter { !units.unusableMembers.contains($0.name) }
+        let sources = usable.filter { source == .allMembers || source == .survivor($0.name) }
+        var record: FaultRecord?
+        try await changes.reconcile(.restore(source, isForced: isForced)) { _ in
+            record = try await self.run(from: sources, of: units)
+        }
+        guard let record else { preconditionFailure("a restore ended without a step") }
+        return record
+    }
+
     /// Members on lost hosts are removed.
-    func run(from sources: [ResolvedMember], of units: UnitStatus) async throws -> FaultRecord {
+    private func run(
+        from sources: [ResolvedMember],
+        of units: UnitStatus
+    ) async throws -> FaultRecord {
         let (cluster, client) = (units.cluster, self.directory.client)
         try await Self.check(cluster, without: units.hosts.lostHosts)
         let file = "\(self.directory.path)/rebuild.db"
@@ -52,12 +72,8 @@ struct Rebuild: Sendable {
         )
     }
 
-    /// Does the work of `force-new-cluster`.
-    ///
-    /// The caller has the hosts' lock.
-    func run(from survivor: Target, isForced: Bool) async throws -> FaultRecord {
-        let client = try await self.directory.runningClient()
-        let units = try await UnitStatus(of: self.directory)
+    /// The source of `force-new-cluster`.
+    static func source(_ survivor: Target, in units: UnitStatus) throws -> RestoreSource {
         guard units.cluster.keepsRecord, let member = units.cluster["\(survivor)"],
             !units.unusableMembers.contains(member.name)
         else {
@@ -66,25 +82,6 @@ struct Rebuild: Sendable {
                 exitCode: 64
             )
         }
-        let status = try await client.status()
-        let lost = units.lostMembers.map(\.name)
-        if let name = units.observation(with: status).membersBeyondControl.first {
-            throw ControlError(
-                "\(name) answers and ssh does not reach its host, so it could go on as a second cluster; retry when"
-                    + " ssh works again, or stop it by other means"
-            )
-        }
-        guard isForced || lost.isEmpty else {
-            throw ControlError(
-                "the hosts of \(lost.joined(separator: ", ")) cannot be reached, and those members may still serve; retry"
-                    + " when ssh works again, or add --force to remove them, and lose the writes that \(member.name) lacks"
-            )
-        }
-        guard isForced || status.leader.isEmpty && status.cannotSee == nil else {
-            throw ControlError(
-                "the members may have a quorum, and the writes that \(member.name) lacks would be lost; use --force to skip this check"
-            )
-        }
-        return try await self.run(from: [member], of: units)
+        return .survivor(member.name)
     }
 }

@@ -17,8 +17,14 @@ struct UnitStatus: Sendable {
     private let cachedRecord: ClusterRecord?
 
     /// For `isBrief`, see `HostComparison.all`.
-    init(of directory: ClusterDirectory, isBrief: Bool = true) async throws {
-        guard let cluster = try directory.cluster() else {
+    ///
+    /// With `changed`, the hosts are compared with that cluster instead of the recorded one.
+    init(
+        of directory: ClusterDirectory,
+        as changed: ResolvedCluster? = nil,
+        isBrief: Bool = true
+    ) async throws {
+        guard let cluster = try changed ?? directory.cluster() else {
             throw ControlError("cluster \(directory.name) was deleted")
         }
         self.cluster = cluster
@@ -183,10 +189,11 @@ struct UnitStatus: Sendable {
 extension ClusterDirectory {
     /// What `tern status` shows.
     package func fullStatus() async throws -> ClusterStatus {
-        let client = try await self.runningClient()
-        let units = try await UnitStatus(of: self)
-        try await client.noteLostHosts(of: units)
-        return units.added(to: try await client.status())
+        try await self.looking { client in
+            let units = try await UnitStatus(of: self)
+            try await client.noteLostHosts(of: units)
+            return units.added(to: try await client.status())
+        }
     }
 }
 

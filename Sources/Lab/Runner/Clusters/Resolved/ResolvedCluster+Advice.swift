@@ -49,6 +49,30 @@ extension ResolvedCluster {
         return "\(start). If the loss is permanent, \(self.advice(for: remedy))"
     }
 
+    /// A clause with the cause of a refusal, as far as the observation has it.
+    package func text(of refusal: PlanRefusal, in observation: ObservedCluster) -> String {
+        switch refusal {
+        case .secondCluster(let name):
+            return
+                "\(name) answers and ssh does not reach its host, so it could go on as a second cluster; retry when"
+                + " ssh works again, or stop it by other means"
+        case .lostHosts(let names):
+            let hosts = Set(names.compactMap { self[$0]?.host }).sorted().joined(separator: ", ")
+            let force =
+                ", or add --force to remove \(names.joined(separator: ", ")) and restore the other members"
+            return "\(hosts) cannot be reached; retry when ssh works again"
+                + (names.count < self.members.count ? force : "")
+        case .newerWrites(let survivor):
+            return
+                "the members may have a quorum, and the writes that \(survivor) lacks would be lost"
+        case .loss:
+            return
+                "a host or a member's data is missing; \(self.advice(for: .forLoss(in: observation)))"
+        case .unfitRelease(let name): return "the release of \(name) does not fit the cluster"
+        case .quorum, .needsConsent, .absentVoter: return "the cluster would lose its quorum"
+        }
+    }
+
     /// The commands of a remedy, as a clause.
     package func advice(for remedy: Remedy?) -> String {
         switch remedy {

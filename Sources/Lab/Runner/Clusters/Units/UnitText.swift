@@ -12,6 +12,13 @@ package enum UnitText {
         Self.quoted(Self.doubling("%", in: item))
     }
 
+    /// A value in an `EnvironmentFile=`, which has the double quotes of a shell, and no specifiers.
+    package static func fileValue(_ value: String) -> String {
+        let special: [Unicode.Scalar] = ["\"", "\\", "`", "$"]
+        let escaped = value.unicodeScalars.map { special.contains($0) ? "\\\($0)" : "\($0)" }
+        return "\"\(escaped.joined())\""
+    }
+
     /// A path of `BindPaths=`, where a colon outside quotes would end it.
     package static func bindPath(_ path: String) -> String {
         let item = Self.listItem(path)

@@ -50,24 +50,62 @@ extension HostComparison {
     }
 
     /// Whether a unit or a generated secret is missing or wrong.
-    package var lacksFiles: Bool { !self.wrongUnits.isEmpty || self.certificates.isIncomplete }
+    package var lacksFiles: Bool { !self.unitsToWrite.isEmpty || self.certificates.isIncomplete }
 
     /// Writes the wrong units from `directory`, and enables the cluster.
     package func writeUnits(from directory: String) async throws -> [String] {
         let (installer, host) = (self.installer, self.installer.shell.name)
         guard self.lacksFiles || self.isDisabled else { return [] }
         // A host that has lost a unit may lack the certificates and the program too.
-        try await installer.install(installer.files(from: directory), replacesPrograms: false)
+        let files = try installer.files(from: directory, without: self.waitingUnits)
+        try await installer.install(files, replacesPrograms: false)
         try await installer.reload()
-        let written = self.wrongUnits.map { unit in
-            let extra = (self.extraSettings[unit] ?? []).map {
-                "\n    dropped \($0.drop(while: \.isWhitespace))"
-            }
-            return "wrote \(unit) on \(host)\(extra.joined())"
-        }
-        return written
+        return self.unitsToWrite.map(self.sentence(forWriting:))
             + (self.certificates.isIncomplete ? ["wrote the missing secrets on \(host)"] : [])
             + (self.isDisabled ? ["enabled the units on \(host)"] : [])
+    }
+
+    /// Writes the unit of a waiting member from `directory`.
+    package func writeUnit(of name: String, from directory: String) async throws -> [String] {
+        let installer = self.installer
+        guard self.waitingMembers.contains(name),
+            let unit = installer.cluster[name].map(installer.cluster.unitName(of:)),
+            self.wrongUnits.contains(unit)
+        else { return [] }
+        try await installer.install(
+            installer.files(of: unit, from: directory),
+            replacesPrograms: false
+        )
+        try await installer.reload()
+        return [self.sentence(forWriting: unit)]
+    }
+
+    private func sentence(forWriting unit: String) -> String {
+        let extra = (self.extraSettings[unit] ?? []).map {
+            "\n    dropped \($0.drop(while: \.isWhitespace))"
+        }
+        return "wrote \(unit) on \(self.installer.shell.name)\(extra.joined())"
+    }
+
+    /// Gives a member the files with which it ran at the time of this comparison; false if those are unknown.
+    package func revertUnit(of name: String) async throws -> Bool {
+        let cluster = self.installer.cluster
+        guard let invocation = self.revertibleInvocations[name], let member = cluster[name] else {
+            return false
+        }
+        try await self.installer.revert(cluster.unitName(of: member), to: invocation)
+        return true
+    }
+
+    /// A phrase for each change that the other functions would make, apart from the units of waiting members.
+    package var plannedChanges: [String] {
+        guard self.failure == nil else { return [] }
+        let host = self.installer.shell.name
+        return self.obsoleteUnits.map { "remove \($0) from \(host)" }
+            + (self.certificates.isIncomplete ? ["write the secrets on \(host)"] : [])
+            + self.unitsToWrite.map { "write \($0) on \(host)" }
+            + (self.isDisabled ? ["enable the units on \(host)"] : [])
+            + (self.backups?.isTimerRunning == false ? ["start the backup timer on \(host)"] : [])
     }
 
     /// Starts the backup timer, and the target of an installed cluster.

@@ -28,6 +28,8 @@ package struct HostComparison: Sendable {
     private(set) var isDisabled = false
     /// The running members that started with other settings.
     package private(set) var outdatedMembers: [String] = []
+    /// The invocation IDs of those of them that systemd has seen serve, and whose earlier files are known.
+    private(set) var revertibleInvocations: [String: String] = [:]
     /// The running members whose next start would bring another release.
     package private(set) var membersWithNewProgram: [String] = []
     /// The stores that they still run, as far as those are known.
@@ -41,6 +43,7 @@ package struct HostComparison: Sendable {
     package private(set) var stoppedMembers: [String] = []
     /// The running members whose next start would fail.
     private var membersWithoutProgram: [(name: String, program: String)] = []
+    private var membersWithoutFile: [String] = []
     /// The members whose data is not there.
     package private(set) var emptyMembers: [String] = []
     /// The members whose units would start them without data.
@@ -94,19 +97,19 @@ package struct HostComparison: Sendable {
         self.certificates = CertificateHealth(of: installer, in: state)
         let rendered = UnitRenderer(cluster, source: cluster.name).all()
         for unit in rendered where installer.wantedUnits.contains(unit.name) {
-            let (found, wanted) = (
-                state[unit.name], unit.text.split(separator: "\n").map(String.init)
-            )
+            let (found, wanted) = (state[unit.name], Self.lines(of: unit.text))
             if found.file.map(Self.directives) != Self.directives(in: wanted)
-                || found["NeedDaemonReload"] == "yes"
+                || found["NeedDaemonReload"] == "yes" || !Self.has(found.variables, of: unit)
             {
                 self.wrongUnits.append(unit.name)
-                self.extraSettings[unit.name] = Self.settings(in: found.file ?? []).filter {
-                    line in !wanted.contains { Self.uncontinued($0) == Self.uncontinued(line) }
+                // Variables may be secret, and may only have moved to their file.
+                self.extraSettings[unit.name] = Self.settings(in: found.file ?? []).filter { line in
+                    !wanted.contains { Self.uncontinued($0) == Self.uncontinued(line) }
+                        && !(unit.variables != nil && line.hasPrefix("Environment="))
                 }
             }
             let member = installer.members.first { cluster.unitName(of: $0) == unit.name }
-            if let member { self.compare(member, with: found, wanted: wanted) }
+            if let member { self.compare(member, with: found, wanted: unit) }
             if let file = found.file {
                 self.noteUnknownChange(in: file, of: unit.name, wanted: wanted)
             }
@@ -116,9 +119,10 @@ package struct HostComparison: Sendable {
     private mutating func compare(
         _ member: ResolvedMember,
         with unit: HostState.Unit,
-        wanted: [String]
+        wanted: UnitRenderer.Unit
     ) {
         let (name, program) = (member.name, self.installer.cluster.executable(of: member))
+        if unit.file == nil { self.membersWithoutFile.append(name) }
         if unit["empty"] != nil { self.emptyMembers.append(name) }
         if unit["marked"] == nil { self.unmarkedMembers.append(member) }
         if unit["marked"] != nil || unit["ActiveState"] == "active" { self.hasServed = true }
@@ -129,9 +133,26 @@ package struct HostComparison: Sendable {
         if unit.hasProcess { self.runningMembers.append(name) }
         if unit.wasStopped { self.stoppedMembers.append(name) }
         if unit["broken"] != nil { self.membersWithoutProgram.append((name, program)) }
-        if unit["override"] == nil, Self.isOutdated(unit, wanted: wanted) {
-            self.outdatedMembers.append(name)
+        guard unit["override"] == nil, Self.isOutdated(unit, wanted: wanted) else { return }
+        self.outdatedMembers.append(name)
+        if unit["ActiveState"] == "active", Self.differs(unit, from: wanted) {
+            self.revertibleInvocations[name] = unit["InvocationID"]
         }
+    }
+
+    private static func lines(of text: String) -> [String] {
+        text.split(separator: "\n").map(String.init)
+    }
+
+    /// A file of variables counts only for a unit that reads it.
+    private static func has(_ variables: [String], of wanted: UnitRenderer.Unit) -> Bool {
+        wanted.variables.map { Self.lines(of: $0) == variables.filter { !$0.isEmpty } } ?? true
+    }
+
+    /// Whether the files with which a unit's process started have other settings than the wanted ones.
+    private static func differs(_ unit: HostState.Unit, from wanted: UnitRenderer.Unit) -> Bool {
+        unit.startedFile.map(self.settings) != self.settings(in: self.lines(of: wanted.text))
+            || !self.has(unit.startedVariables, of: wanted)
     }
 
     private mutating func noteUnknownChange(in file: [String], of unit: String, wanted: [String]) {
@@ -152,13 +173,13 @@ package struct HostComparison: Sendable {
     }
 
     /// Whether a unit's process started with other settings than the wanted lines have.
-    private static func isOutdated(_ unit: HostState.Unit, wanted: [String]) -> Bool {
-        guard unit.hasProcess, let started = unit.startedFile else { return false }
-        let settings = self.settings(in: wanted)
-        if self.settings(in: started) != settings { return true }
+    private static func isOutdated(_ unit: HostState.Unit, wanted: UnitRenderer.Unit) -> Bool {
+        guard unit.hasProcess, unit.startedFile != nil else { return false }
+        if self.differs(unit, from: wanted) { return true }
         // Release 0.4.0 and other tools replace a file without keeping the one that was started.
         guard let arguments = unit.runningArguments else { return false }
         // A rendered unit has each argument on an indented line of its own.
+        let settings = self.settings(in: self.lines(of: wanted.text))
         let words = settings.filter { $0.hasPrefix(" ") }.map(Self.uncontinued)
         return self.settings(in: arguments.map(UnitText.commandWord)) != words
     }
@@ -175,6 +196,28 @@ package struct HostComparison: Sendable {
         return self.outdatedMembers.filter { !excluded.contains($0) }
     }
 
+    /// The members that keep their units until their own restart, so that new settings reach one at a time.
+    ///
+    /// No restart would follow for a member that the cluster cannot spare, and a new peer URL has no way back.
+    package var waitingMembers: [String] {
+        let cluster = self.installer.cluster
+        guard cluster.isInstalled == true, cluster.members.allSatisfy({ $0.formerPeerURL == nil })
+        else { return [] }
+        return self.membersToRestart.filter {
+            self.revertibleInvocations[$0] != nil && !self.membersWithoutFile.contains($0)
+                && cluster.hasQuorum(without: [$0])
+        }
+    }
+
+    /// Their units.
+    package var waitingUnits: [String] {
+        let cluster = self.installer.cluster
+        return self.waitingMembers.compactMap { cluster[$0] }.map(cluster.unitName(of:))
+    }
+
+    /// The wrong units that can be written at once.
+    var unitsToWrite: [String] { self.wrongUnits.filter { !self.waitingUnits.contains($0) } }
+
     private static func directives(in lines: [String]) -> [String] {
         lines.filter { !$0.isEmpty && !$0.hasPrefix("#") }
     }
@@ -182,7 +225,7 @@ package struct HostComparison: Sendable {
     /// The keys that matter only at a start, or that systemd applies to a running unit.
     private static let keysWithoutRestart = [
         "ExecStartPre=", "ExecStartPost=", "StartLimit", "Restart", "StateDirectory",
-        "WorkingDirectory=", "ReadWritePaths=",
+        "WorkingDirectory=", "ReadWritePaths=", "After=",
     ]
 
     /// The directives that matter to a running member, which ignores the flags `--initial-cluster*`.
@@ -209,7 +252,7 @@ package struct HostComparison: Sendable {
                 "the units on \(host) are unknown: \(failure)\(self.installer.isFormer ? remedy : "")"
             ]
         }
-        var warnings = self.wrongUnits.map {
+        var warnings = self.unitsToWrite.map {
             "\($0) on \(host) is missing or was changed; write it again with tern up \(name)"
         }
         warnings += self.obsoleteUnits.map {

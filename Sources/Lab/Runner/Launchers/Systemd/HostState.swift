@@ -13,6 +13,12 @@ struct HostState: Sendable {
         var file: [String]? { self.values["file"] }
         /// The lines of the file with which its process started.
         var startedFile: [String]? { self.values["started"] ?? self.file }
+        /// The lines of the file with its variables.
+        var variables: [String] { self.values["variable"] ?? [] }
+        /// The same for its process.
+        var startedVariables: [String] {
+            self.values["started"] == nil ? self.variables : self.values["startedVariable"] ?? []
+        }
         /// The arguments of its process; nil unless that is older than the file.
         var runningArguments: [String]? { self.values["argument"] }
         /// The certificates in a file; nil if it has none.
@@ -73,10 +79,13 @@ struct HostState: Sendable {
                     -p \(UnitInstaller.stopTimeProperty))
                 printf '%s\\n' "$properties"
                 lines file "$2"
+                lines variable "$3"
                 systemctl $manager cat "$1" 2>/dev/null | awk '
                     /^# \\/.*[.]d\\/[^\\/]*[.]conf$/ { file = substr($0, 3) }
                     file && /^[ \\t]*ExecStart[ \\t]*=/ { print "override=" file }'
-                lines started \(ShellWord.quoted(installer.startedFilesDirectory))/"$(value InvocationID)"
+                started=\(ShellWord.quoted(installer.startedFilesDirectory))/$(value InvocationID)
+                lines started "$started"
+                lines startedVariable "$started.env"
                 lines stopped \(ShellWord.quoted(installer.stopsDirectory))/"$1"
             }
             \(DataMark.presenceTest.joined(separator: " "))
@@ -119,7 +128,9 @@ struct HostState: Sendable {
             """
         var commands: [[String]] = []
         for unit in installer.wantedUnits + installer.unwantedUnits {
-            commands.append(["unit", unit, installer.path(of: unit)])
+            commands.append([
+                "unit", unit, installer.path(of: unit), installer.variablesPath(of: unit),
+            ])
             if unit == cluster.backupTimerName {
                 commands.append([
                     "backups", cluster.latestBackupPath, cluster.backupMetricsPath,

@@ -91,7 +91,8 @@ package actor SystemdHost {
         guard let site = self.sites[installer.shell.host], await site.manager.isConnected else {
             return
         }
-        let files = try installer.files(from: directory)
+        let waiting = installer.isPersistent ? await HostComparison(installer).waitingUnits : []
+        let files = try installer.files(from: directory, without: waiting)
         guard files != site.files else { return }
         try await installer.install(
             files.filter { !site.files.contains($0) },

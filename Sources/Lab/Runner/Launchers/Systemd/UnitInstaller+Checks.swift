@@ -7,7 +7,7 @@ extension UnitInstaller {
     package func obstacleToStarting(_ member: ResolvedMember) async throws -> String? {
         let store = self.cluster.store(of: member)
         var checks = [self.backupObstacleScript]
-        if let user = self.cluster.systemd.user.map({ ShellWord.quoted($0) }) {
+        if let user = self.cluster.systemd.user.map({ ShellWord.quoted($0) }), !self.isPersistent {
             checks.append(
                 "id \(user) >/dev/null 2>&1 || echo there is no user \(user)'; create it'"
             )
@@ -44,13 +44,16 @@ extension UnitInstaller {
         let plan = StoragePlan(member, of: self.cluster, mark: nil)
         let lacksCapabilities =
             settings.isHardened && plan.hardening.contains("CapabilityBoundingSet=")
-        guard !member.isLocal, settings.user != nil || lacksCapabilities else { return nil }
+        guard settings.user != nil || lacksCapabilities && !member.isLocal, !self.shell.isUser
+        else { return nil }
         let user = settings.user ?? "root"
-        let group = settings.group.map { ShellWord.quoted($0) } ?? #""$(id -g "$user")""#
         let script = """
-            user=\(ShellWord.quoted(user))
+            user=\(ShellWord.quoted(user)) group=\(ShellWord.quoted(settings.group ?? ""))
+            # An account that is yet to be created has the rights of any other.
+            id "$user" >/dev/null 2>&1 || user=nobody
+            getent group "$group" >/dev/null || group=$(id -g "$user")
             enters() {
-                setpriv --reuid "$user" --regid \(group) --init-groups \(lacksCapabilities ? "--inh-caps=-all --bounding-set=-all" : "") \\
+                setpriv --reuid "$user" --regid "$group" --init-groups \(lacksCapabilities ? "--inh-caps=-all --bounding-set=-all" : "") \\
                     sh -c 'cd "$1"' sh "$1" 2>/dev/null
             }
             enters / || exit 0

@@ -45,9 +45,8 @@ package final class UnitInstaller: Sendable {
         "\(self.shell.unitDirectory(isPersistent: self.isPersistent))/\(unit)"
     }
 
-    /// The directory of the replaced unit files with which members still run, named by invocation ID.
-    var startedFilesDirectory: String {
-        "\(self.shell.runtimeDirectory)/\(self.cluster.unitPrefix).started"
+    package func variablesPath(of unit: String) -> String {
+        "\(self.shell.configurationDirectory)/\(self.cluster.variablesFileName(of: unit))"
     }
 
     /// A file of this machine that belongs on the host.
@@ -62,6 +61,8 @@ package final class UnitInstaller: Sendable {
         var isKept = false
         /// Whether it gets the owner of the file that it replaces, which a running member may still read.
         var keepsOwner = false
+        /// A file that the host no longer needs once it has this one.
+        var obsoletePath: String?
 
         init(program source: String, at path: String) {
             (self.source, self.path, self.mode) = (source, path, "755")
@@ -75,10 +76,25 @@ package final class UnitInstaller: Sendable {
     }
 
     /// The members' binaries and secrets, and then the units that `directory` holds.
-    package func files(from directory: String) throws -> [File] {
+    package func files(from directory: String, without units: [String] = []) throws -> [File] {
         let copied = self.members.filter { !$0.isLocal && self.cluster.copiesBinary == true }
         return try copied.map(self.program(of:)) + self.secretFiles()
-            + self.wantedUnits.map { try File(small: "\(directory)/\($0)", at: self.path(of: $0)) }
+            + self.wantedUnits.filter { !units.contains($0) }.flatMap {
+                try self.files(of: $0, from: directory)
+            }
+    }
+
+    /// A unit's variables, if it has a file for them, and then the unit.
+    func files(of unit: String, from directory: String) throws -> [File] {
+        var file = try File(small: "\(directory)/\(unit)", at: self.path(of: unit))
+        let source = "\(directory)/\(UnitRenderer.Unit.variablesName(of: unit))"
+        guard Files.exists(source) else {
+            file.obsoletePath = self.cluster.keepsRecord ? self.variablesPath(of: unit) : nil
+            return [file]
+        }
+        var variables = try File(small: source, at: self.variablesPath(of: unit))
+        variables.mode = "600"
+        return [variables, file]
     }
 
     private func program(of member: ResolvedMember) -> File {
@@ -91,6 +107,7 @@ package final class UnitInstaller: Sendable {
     /// The manager must reload afterwards.
     package func install(_ files: [File], replacesPrograms: Bool) async throws {
         if self.cluster.hasLastingUnits { try await self.saveStartedFiles() }
+        try await self.createAccount()
         for file in files {
             let isProgram = file.content.isEmpty
             let isKept = isProgram ? !replacesPrograms : file.isKept
@@ -99,23 +116,23 @@ package final class UnitInstaller: Sendable {
         }
     }
 
-    /// After a reload, systemd no longer knows the settings with which a process started.
-    private func saveStartedFiles() async throws {
-        let directory = ShellWord.quoted(self.startedFilesDirectory)
-        let function = """
-            save() {
-                id=$(systemctl $manager show --value -p InvocationID "$1")
-                [ -n "$id" ] && [ -f "$2" ] && [ ! -e \(directory)/"$id" ] || return 0
-                mkdir -p \(directory)
-                cp "$2" \(directory)/"$id"
-            }
-            """
-        let calls = self.members.map(self.cluster.unitName(of:)).map {
-            ShellWord.line(["save", $0, self.path(of: $0)])
+    /// Creates the members' user and group for an installed cluster; those that exist stay as they are.
+    private func createAccount() async throws {
+        let settings = self.cluster.systemd
+        guard self.isPersistent, !self.shell.isUser, !self.members.isEmpty else { return }
+        // systemd needs no account for a number.
+        let lines = [("passwd", "u", settings.user), ("group", "g", settings.group)].compactMap {
+            database,
+            type,
+            name -> String? in
+            guard let name, Int(name) == nil else { return nil }
+            return ShellWord.line(["getent", database, name]) + " >/dev/null || "
+                + ShellWord.line(["systemd-sysusers", "--inline", "\(type) \(name)"])
         }
+        guard !lines.isEmpty else { return }
         try await self.shell.run(
-            ([function] + calls).joined(separator: "\n"),
-            for: "saving the running units"
+            lines.joined(separator: "\n"),
+            for: "creating the members' account"
         )
     }
 
@@ -177,6 +194,7 @@ package final class UnitInstaller: Sendable {
             \(file.keepsOwner ? "[ ! -e \(target) ] || chown --reference=\(target) \(fresh)" : "")
             \(self.isPersistent ? "sync \(fresh)" : "")
             mv -f \(fresh) \(target)
+            \(file.obsoletePath.map { ShellWord.line(["rm", "-f", $0]) } ?? "")
             """,
             input: file.source,
             for: "writing \(path)",
@@ -200,7 +218,7 @@ package final class UnitInstaller: Sendable {
     func script(removing units: [String]) -> String {
         """
         \(self.script(stopping: units))
-        rm -f \(ShellWord.line(units.map(self.path(of:))))
+        rm -f \(ShellWord.line(units.map(self.path(of:)) + units.map(self.variablesPath(of:))))
         systemctl $manager daemon-reload
         """
     }

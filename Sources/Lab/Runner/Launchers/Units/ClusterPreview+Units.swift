@@ -9,7 +9,7 @@ extension ClusterPreview {
         let renderer = UnitRenderer(
             self.cluster,
             source: self.file,
-            isStandalone: self.isStandalone
+            isStandalone: self.isStandalone || self.cluster.keepsRecord
         )
         guard let name else { return renderer.all() }
         guard let member = self.cluster[name] else {

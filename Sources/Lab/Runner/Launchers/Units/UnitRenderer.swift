@@ -7,18 +7,26 @@ package final class UnitRenderer: Sendable {
     /// What the units say they were rendered from: the cluster file's name, without directories, so
     /// that the text does not depend on where somebody keeps it.
     package let source: String
-    private let waitsForData: Bool
+    private let runsWithoutLab: Bool
+    /// Every user of a host can read a unit, so the variables of an installed member are in a file of their own.
+    private let hidesVariables: Bool
 
     package struct Unit: Hashable, Sendable {
         /// The file name, such as `tern-three-n1.service`.
         package var name: String
         package var text: String
+        /// The content of its `EnvironmentFile=`; nil if it has none.
+        package var variables: String?
+
+        /// The name of the file with a unit's variables.
+        package static func variablesName(of unit: String) -> String { "\(unit).env" }
     }
 
     /// With `isStandalone`, the units are made to run without the lab, as installed ones always are.
     package init(_ cluster: ResolvedCluster, source: String, isStandalone: Bool = false) {
         self.cluster = cluster
-        self.waitsForData = isStandalone || cluster.keepsRecord
+        self.runsWithoutLab = isStandalone || cluster.keepsRecord
+        self.hidesVariables = !isStandalone && cluster.keepsRecord
         self.source = UnitText.comment(source.split(separator: "/").last.map(String.init) ?? source)
     }
 
@@ -36,33 +44,35 @@ package final class UnitRenderer: Sendable {
     package func service(for member: ResolvedMember) -> Unit {
         let name = self.cluster.unitName(of: member)
         let settings = self.cluster.systemd
-        let mark = self.waitsForData ? DataMark(of: member, in: self.cluster) : nil
+        let mark = self.runsWithoutLab ? DataMark(of: member, in: self.cluster) : nil
         let storage = StoragePlan(member, of: self.cluster, mark: mark)
         let service = self.cluster.group(of: member)?.service
         let restart = service.flatMap { $0.restart == .no ? nil : $0.restart } ?? settings.restart
         let description =
             "\(self.cluster.store(of: member).name ?? self.cluster.store(of: member).kind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
+        let variables = self.cluster.expanding(member.environment, for: member)
+        let hasFile = self.hidesVariables && !variables.isEmpty
         let text = Self.fill(
             UnitTemplates.member,
             lines: [
                 "start-note": member.service == nil ? self.startNote : [],
                 "documentation": Self.documentation(of: [member]),
                 "links": self.linkNote(member),
-                "environment":
-                    (self.identity(of: member) + self.cluster.variables(of: member)
-                    + self.cluster.expanding(member.environment, for: member)).map { variable in
-                        "Environment=" + UnitText.listItem("\(variable.name)=\(variable.value)")
-                    },
+                "environment": Self.settings(
+                    for: self.identity(of: member) + self.cluster.variables(of: member)
+                )
+                    + (hasFile
+                        ? ["EnvironmentFile=%E/\(self.cluster.variablesFileName(of: name))"]
+                        : Self.settings(for: variables)),
                 "account": [
                     settings.user.map { "User=\($0)" }, settings.group.map { "Group=\($0)" },
                 ].compactMap(\.self),
-                "network": self.isUser
-                    ? [] : ["Wants=network-online.target", "After=network-online.target"],
+                "network": self.isUser ? [] : self.ordering,
                 "watchdog": self.watchdog(of: member),
                 "storage": storage.lines.filter {
                     !self.isUser || !$0.hasPrefix("ReadWritePaths=")
                 },
-                "hardening": settings.isHardened ? self.hardening(storage) : [],
+                "hardening": settings.isHardened ? self.hardening(storage, of: member) : [],
             ],
             words: [
                 "unit": name,
@@ -88,17 +98,40 @@ package final class UnitRenderer: Sendable {
                 "member": member.name,
             ]
         )
-        return Unit(name: name, text: text)
+        return Unit(name: name, text: text, variables: hasFile ? Self.file(of: variables) : nil)
+    }
+
+    private static func settings(for variables: [EnvironmentVariable]) -> [String] {
+        variables.map { "Environment=" + UnitText.listItem("\($0.name)=\($0.value)") }
+    }
+
+    private static func file(of variables: [EnvironmentVariable]) -> String {
+        variables.map { "\($0.name)=\(UnitText.fileValue($0.value))\n" }.joined()
     }
 
     private var isUser: Bool { self.cluster.launcher == .systemdUser }
 
+    /// At boot, certificates and leases need the right time.
+    private var ordering: [String] {
+        ["Wants=network-online.target", "After=network-online.target"]
+            + (self.runsWithoutLab
+                ? ["After=local-fs.target remote-fs.target time-sync.target"] : [])
+    }
+
+    /// The restrictions of the packaged unit with which etcd and ternd are known to run.
+    private static let storeHardening = [
+        "ProtectProc=invisible", "RemoveIPC=yes", "SystemCallErrorNumber=EPERM",
+        "SystemCallFilter=@system-service", "SystemCallFilter=~@privileged @resources",
+    ]
+
     /// A user manager can apply only the restrictions that need neither mounts nor capabilities.
-    private func hardening(_ storage: StoragePlan) -> [String] {
-        let privileged = ["Protect", "Private", "Capability"]
-        return storage.hardening.filter {
-            !self.isUser || !privileged.contains(where: $0.hasPrefix)
+    private func hardening(_ storage: StoragePlan, of member: ResolvedMember) -> [String] {
+        guard !self.isUser else {
+            let privileged = ["Protect", "Private", "Capability"]
+            return storage.hardening.filter { !privileged.contains(where: $0.hasPrefix) }
         }
+        let isStore = self.cluster.hasBuiltInStore && member.service == nil
+        return storage.hardening + (self.runsWithoutLab && isStore ? Self.storeHardening : [])
     }
 
     /// `SyslogIdentifier=` does not apply to the entries that ternd sends to the journal itself.
@@ -242,5 +275,12 @@ package final class UnitRenderer: Sendable {
             rest = rest[end.upperBound...]
         }
         return result + rest
+    }
+}
+
+extension ResolvedCluster {
+    /// The path of a unit's variables below `/etc`, or below the configuration directory of a user manager.
+    func variablesFileName(of unit: String) -> String {
+        "\(self.recordDirectoryName)/\(UnitRenderer.Unit.variablesName(of: unit))"
     }
 }

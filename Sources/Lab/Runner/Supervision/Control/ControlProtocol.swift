@@ -2,6 +2,7 @@ package import Launchers
 import Basics
 package import ClusterModel
 package import Faults
+package import Planning
 
 /// What a supervisor is asked, one JSON object on one line.
 package enum ControlRequest: Codable, Hashable, Sendable {
@@ -27,6 +28,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
         holder: String? = nil,
         origin: FaultOrigin? = nil
     )
+    /// Check an operation without performing it; answered by `plan`.
+    case plan(fault: Fault, seed: UInt64)
     /// Heal the fault with this number, or all of them; answered by `faults`.
     case heal(id: Int?)
     /// Every fault so far; answered by `faults`.
@@ -64,6 +67,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case checkCatchUp(member: String)
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
+    /// End as for `down`, unless a command has logged in; answered by `done` when it has ended.
+    case endIfUnused
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
     case down(isOrderly: Bool)
 }
@@ -78,6 +83,8 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case files([String])
     case fault(FaultRecord)
     case faults([FaultRecord])
+    /// The planner's steps for an operation, and the members that it concerns.
+    case plan([PlannedStep], members: [String])
     /// The lab's own delays, and each member's file reads and interrupted calls, on the monotonic clock.
     case delays([LabDelay], fileReads: [String: [FileRead]]?, interruptedCalls: [String: [Int64]]?)
     case containers([ContainerRecord])

@@ -56,41 +56,6 @@ extension ClusterAdmin {
         )
     }
 
-    /// Throws `FaultNotReady` unless a quorum remains while a member is down.
-    func requireQuorum(without member: String) async throws {
-        let voters = await self.roster.cluster.replicas.map(\.name)
-        try await self.procedures.requireQuorum(of: voters, without: [member])
-    }
-
-    /// Throws `FaultNotReady` unless a majority of these voters is healthy, apart from those excluded.
-    func requireQuorum(of voters: [String], without excluded: [String] = []) async throws {
-        let healthy = await self.healthyMembers()
-        let unknown = await self.unknownMembers().filter { !$0.isLearner }
-        var planned = ObservedCluster(
-            voters.map { .init($0) },
-            unrecordedVoters: unknown.voterServices
-        )
-        planned.change(voters.filter { !healthy.contains($0) }) { $0.service = .down }
-        guard let shortfall = planned.shortfall(without: excluded) else { return }
-        let absent = await self.absentVoters().filter { !excluded.contains($0) }
-        let (cluster, observation) = await (self.roster.cluster, self.observation())
-        throw FaultNotReady(
-            "the cluster would lose its quorum, with \(shortfall.available) of \(shortfall.voters) voters available"
-                + (absent.isEmpty ? "" : " (not \(absent.joined(separator: ", ")))")
-                + unknown.map { "; \($0.text(in: cluster, observation))" }.joined()
-        )
-    }
-
-    /// Throws `FaultNotReady` for a voter that was added by hand and never started, so that no member can join.
-    func requireStartedVoters() async throws {
-        guard
-            let voter = await self.unknownMembers().first(where: {
-                !$0.isLearner && $0.name.isEmpty
-            })
-        else { return }
-        throw FaultNotReady(await voter.text(in: self.roster.cluster, self.observation()))
-    }
-
     func absentVoters() async -> [String] {
         let healthy = await self.healthyMembers()
         return await self.roster.cluster.voters.map(\.name).filter { !healthy.contains($0) }
@@ -117,16 +82,19 @@ extension ClusterAdmin {
     func requireHealth(of members: [String], _ reason: String = "") async throws {
         let healthy = await self.procedures.healthyMembers()
         guard let name = members.first(where: { !healthy.contains($0) }) else { return }
+        throw FaultNotReady(await self.absence(of: name) + reason)
+    }
+
+    /// A clause with the reason why a member is not healthy.
+    func absence(of name: String) async -> String {
         if let expiry = await self.injector.activeRecords.first(where: {
             $0.fault.kind == .expireCertificate && $0.resolved.contains(name)
         }) {
-            throw FaultNotReady(
-                "the certificate of \(name) has expired; tern heal \(expiry.id) renews it"
-            )
+            return "the certificate of \(name) has expired; tern heal \(expiry.id) renews it"
         }
         if await self.roster.cluster.protectsData, let cause = await self.silence(of: name) {
-            throw FaultNotReady("\(cause)\(reason)")
+            return cause
         }
-        throw FaultNotReady("\(name) is down, paused or partitioned\(reason)")
+        return "\(name) is down, paused or partitioned"
     }
 }

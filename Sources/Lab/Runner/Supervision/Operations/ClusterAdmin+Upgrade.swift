@@ -112,7 +112,6 @@ extension ClusterAdmin {
         guard let store = pending.store else {
             throw ControlError("\(pending.fault) has no store on record")
         }
-        try await self.awaitSpare(member, pending)
         // A resumed upgrade may have no leader to ask.
         let version = (try? await self.clusterVersion()) ?? MinorVersion(pending.clusterVersion)
         await self.injector.claim(member.name, for: self.faultID)
@@ -135,7 +134,16 @@ extension ClusterAdmin {
         }
         try await self.host.copyProgram(of: changed, isTrial: false)
         try await self.roster.update { $0.change(member.name) { $0 = changed } }
-        let status = try await self.startAndCatchUp(changed)
+        let status: StatusResponse
+        do { status = try await self.startAndCatchUp(changed) } catch let error as ControlError {
+            guard pending.fault.kind == .upgrade,
+                await self.canRevert(member, of: cluster, from: store)
+            else { throw error }
+            try await self.revert(member)
+            throw ControlError(
+                "\(error). \(member.name) serves on \(cluster.store(of: member).binary) again, and no further member was stopped"
+            )
+        }
         if cluster.protectsData, store.kind.has(.etcdRelease), status.version != store.version {
             throw ControlError(
                 "\(member.name) answers as version \(status.version), but \(store.binary) is \(store.version ?? "another"); no other member was stopped"
@@ -145,6 +153,27 @@ extension ClusterAdmin {
         let note =
             try await self.awaitClusterVersion() ? "" : "; the cluster version has not risen yet"
         return .result(member.name, "runs \(name) and has caught up\(note)")
+    }
+
+    /// Whether a member that has failed on a new store can return to its former one, and others depend on that.
+    ///
+    /// The cluster version, and with it the format of the data, rises only after the last member.
+    private func canRevert(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        from store: MemberStore
+    ) async -> Bool {
+        let former = cluster.store(of: member)
+        let isLast = !cluster.members.contains { $0 != member && cluster.store(of: $0) == former }
+        return await !self.roster.isEnded && cluster.protectsData && !isLast
+            && former.kind == store.kind && former.binary != store.binary
+    }
+
+    private func revert(_ member: ResolvedMember) async throws {
+        try await self.destroy(member.name)
+        try await self.host.copyProgram(of: member, isTrial: false)
+        try await self.roster.update { $0.change(member.name) { $0 = member } }
+        _ = try await self.startAndCatchUp(member)
     }
 
     /// Restarts an etcd member so that it takes a Raft snapshot, if its log may have entries from before 3.6.

@@ -70,11 +70,17 @@ package struct ClusterAdmin: Sendable {
     }
 
     private func steps(of pending: PendingOperation) async throws -> [ProbeResult] {
-        if case .restore(_, let bump) = pending.fault.operation {
-            return try await self.restore(pending, bump: bump)
+        switch pending.fault.operation {
+        case .restore(_, let bump): try await self.restore(pending, bump: bump)
+        case .upgrade, .downgrade, .rollingRestart: try await self.roll(pending)
+        default: try await self.perform(pending, on: pending.members)
         }
+    }
+
+    /// Performs an operation on some of its members, and takes each off its record.
+    func perform(_ pending: PendingOperation, on names: [String]) async throws -> [ProbeResult] {
         var results: [ProbeResult] = []
-        for name in pending.members {
+        for name in names {
             // A removal may have been complete except for its record.
             guard let member = await self.roster.cluster[name] else { continue }
             switch pending.fault.operation {
@@ -98,7 +104,7 @@ package struct ClusterAdmin: Sendable {
                 )
             case .upgrade, .downgrade:
                 results.append(try await self.procedures.upgrade(member, pending))
-            case .rollingRestart: results.append(try await self.restart(member, pending))
+            case .rollingRestart: results.append(try await self.restart(member))
             case .moveLeader, .compact, .defrag, .backup, .restore, .rotateCertificates,
                 .updateMember, .named, nil:
                 throw ControlError("\(pending.fault) cannot be resumed")

@@ -17,8 +17,8 @@ protocol MemberProcedures: Sendable {
     func healthyMembers() async -> [String]
     /// Throws `FaultNotReady` if the cluster cannot perform any operation.
     func requireLeader() async throws
-    /// Throws `FaultNotReady` unless these voters can serve without the excluded ones.
-    func requireQuorum(of voters: [String], without excluded: [String]) async throws
+    /// The healthy members that count for a quorum now.
+    func servingMembers() async -> [String]
     /// Throws `FaultNotReady` if this member may hold the last good copy of a write.
     func requireCopies(besides member: String) async throws
 
@@ -61,6 +61,8 @@ extension ClusterAdmin: MemberProcedures {
 
     var hasLearners: Bool { true }
 
+    func servingMembers() async -> [String] { await self.healthyMembers() }
+
     /// A quorum has every committed entry, and each operation waits until its member has caught up.
     func requireCopies(besides _: String) {}
 
@@ -77,23 +79,8 @@ extension ClusterAdmin: MemberProcedures {
         "caught up to index \(try await self.startAndCatchUp(member).raftAppliedIndex)"
     }
 
-    /// Waits until the cluster can do without a member.
-    func awaitSpare(_ member: ResolvedMember, _ pending: PendingOperation) async throws {
-        // A member that is down costs the quorum nothing more.
-        guard try await self.host.absence(of: member.name) == nil, !pending.fault.isForced,
-            !self.overlapsFaults
-        else {
-            return
-        }
-        try await self.retry("stop \(member.name)") {
-            try await self.requireQuorum(without: member.name)
-        }
-    }
-
     /// One step of a rolling restart.
-    func restart(_ member: ResolvedMember, _ pending: PendingOperation) async throws -> ProbeResult
-    {
-        try await self.awaitSpare(member, pending)
+    func restart(_ member: ResolvedMember) async throws -> ProbeResult {
         await self.injector.claim(member.name, for: self.faultID)
         let former = try await self.host.invocation(of: member.name)
         try await self.host.stop(member.name)

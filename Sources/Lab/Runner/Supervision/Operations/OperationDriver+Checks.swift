@@ -23,7 +23,7 @@ extension OperationDriver {
         // A refusal must not hide the repairs.
         let repairs = self.hosts.changes.map { "note: \($0.detail)\n" }.joined()
         do {
-            try await self.checkIsPossible(fault, action, in: cluster)
+            _ = try await self.checkIsPossible(fault, action, in: cluster)
         } catch let error as FaultNotReady {
             throw FaultNotReady("\(repairs)\(error)")
         } catch let error as ControlError where !repairs.isEmpty {
@@ -31,29 +31,29 @@ extension OperationDriver {
         }
     }
 
+    /// Makes the same checks without repairing any host, and returns the planner's steps.
+    func plan(_ fault: Fault, _ action: FaultAction) async throws -> [PlannedStep] {
+        let cluster = await self.admin.roster.cluster
+        try await self.checkIsNotBusy(cluster, for: fault)
+        self.hosts.lost = try await HostComparison.all(of: cluster, isBrief: true).lostHosts
+        return try await self.checkIsPossible(fault, action, in: cluster)
+    }
+
     private func checkIsPossible(
         _ fault: Fault,
         _ action: FaultAction,
         in cluster: ResolvedCluster
-    ) async throws {
+    ) async throws -> [PlannedStep] {
         if let problem = try await self.problem(of: fault.kind, with: action.members, in: cluster) {
             throw ControlError("\(fault): \(problem)", exitCode: 64)
         }
         do {
             try await self.checkState(for: action.members, in: cluster)
-        } catch let error as FaultNotReady {
-            throw FaultNotReady("\(fault): \(error)")
-        }
-        guard !self.isForced, !self.admin.overlapsFaults else { return }
-        do {
-            try await self.checkQuorum(for: action.members, in: cluster)
-        } catch let error as FaultNotReady {
-            let advice = await self.quorumAdvice(for: fault, in: cluster)
-            throw FaultNotReady("\(fault): \(error); \(advice)")
-        }
-        guard fault.has(.discardsData), let member = action.members.first else { return }
-        do {
-            try await self.admin.procedures.requireCopies(besides: member)
+            let steps = try await self.askPlanner(about: fault, on: action.members)
+            if fault.has(.discardsData), !self.acceptsRisk, let member = action.members.first {
+                try await self.admin.procedures.requireCopies(besides: member)
+            }
+            return steps
         } catch let error as FaultNotReady {
             throw FaultNotReady("\(fault): \(error)")
         }
@@ -73,22 +73,6 @@ extension OperationDriver {
         throw FaultNotReady(
             "\(fault): \(pending.fault) is unfinished; complete it with tern up \(cluster.name)"
         )
-    }
-
-    private func quorumAdvice(
-        for fault: Fault,
-        in cluster: ResolvedCluster
-    ) async -> String {
-        let force = "use --force to skip this check"
-        guard self.admin.procedures.hasLearners else { return force }
-        if fault.kind == .add, cluster.voters.count == 1 {
-            return "add a --learner and promote it, or \(force)"
-        }
-        guard !self.admin.isOwnedByRun, await !self.admin.absentVoters().isEmpty else {
-            return force
-        }
-        return
-            "start the missing members with tern up \(cluster.name), heal their faults, or \(force)"
     }
 
     /// The reason why the operation makes no sense for this cluster; nil if it does.
@@ -204,21 +188,16 @@ extension OperationDriver {
         of members: [ResolvedMember],
         for kind: FaultKind
     ) async throws -> String? {
-        let dropped = self.droppedMembers(among: members)
         let observation = await self.admin.observation(lostHosts: self.hosts.lost)
-        if let name = observation.membersBeyondControl.first(where: dropped.map(\.name).contains) {
-            throw ControlError(
-                "cannot restore while \(name) answers and ssh does not reach its host, because it could go"
-                    + " on as a second cluster; retry when ssh works again, or stop it by other means"
-            )
-        }
-        let remaining =
-            dropped.count == members.count ? members : members.filter { !dropped.contains($0) }
-        for member in remaining
-        where !kind.traits.isDisjoint(with: [.discardsData, .changesVersion]) {
-            if await self.admin.isOnLostHost(member.name) {
-                if kind == .remove { continue }
-                throw await self.refusal(of: kind, forLossOf: member)
+        for member in members where !kind.traits.isDisjoint(with: [.discardsData, .changesVersion])
+        {
+            if observation[member.name]?.isHostReachable == false {
+                // The planner decides whether these can do without the host.
+                if kind == .remove || kind == .restore { continue }
+                let advice = await self.admin.roster.cluster.adviceForLostHosts(in: observation)
+                throw ControlError(
+                    "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached; \(advice)"
+                )
             }
             let secrets = ClusterSecrets(await self.admin.roster.cluster)
             if kind.traits.contains(.restartsMembers) || kind.traits.contains(.rejoins),
@@ -236,25 +215,6 @@ extension OperationDriver {
             }
         }
         return nil
-    }
-
-    private func refusal(of kind: FaultKind, forLossOf member: ResolvedMember) async -> ControlError
-    {
-        let cluster = await self.admin.roster.cluster
-        let hosts = self.hosts.lost + [member.host]
-        let lost = cluster.members.filter { hosts.contains($0.host) }.map(\.name)
-        let observation = await self.admin.observation(lostHosts: hosts)
-        var advice = cluster.adviceForLostHosts(in: observation)
-        if kind == .restore, lost.count < cluster.members.count,
-            observation.membersBeyondControl.isEmpty
-        {
-            advice =
-                "retry when ssh works again, or add --force to remove"
-                + " \(lost.joined(separator: ", ")) and restore the other members"
-        }
-        return ControlError(
-            "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached; \(advice)"
-        )
     }
 
     /// The conditions without which the operation cannot succeed.
@@ -299,41 +259,5 @@ extension OperationDriver {
             of: cluster.replicas.map(\.name).filter { $0 != name },
             ", and a damaged \(name) may need all others for its replacement"
         )
-    }
-
-    /// The conditions that `--force` overrides.
-    private func checkQuorum(for names: [String], in cluster: ResolvedCluster) async throws {
-        let voters = cluster.replicas.map(\.name)
-        let others = voters.filter { !names.contains($0) }
-        let strictCheck =
-            ", and by default a cluster accepts a member only while all voters are connected"
-        switch self.operation {
-        case .add(_, let isLearner):
-            if !isLearner {
-                try await self.admin.procedures.requireQuorum(of: voters + names, without: [])
-            }
-            try await self.admin.requireHealth(of: others, strictCheck)
-            try await self.admin.requireStartedVoters()
-        case .replace:
-            try await self.admin.procedures.requireQuorum(of: voters, without: names)
-            try await self.admin.requireHealth(of: others, strictCheck)
-            try await self.admin.requireStartedVoters()
-        case .promote:
-            try await self.admin.procedures.requireQuorum(of: voters + names, without: [])
-        case .remove: try await self.admin.procedures.requireQuorum(of: others, without: [])
-        case .upgrade, .downgrade, .rollingRestart:
-            for name in names { try await self.admin.requireQuorum(without: name) }
-        case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt, .rotateCertificates,
-            .oldDisk, .updateMember, .emptyDisk, .named:
-            break
-        case .forceNewCluster:
-            let healthy = await self.admin.healthyMembers()
-            guard !self.admin.isOwnedByRun, !healthy.isEmpty, !healthy.contains(names[0]) else {
-                return
-            }
-            throw FaultNotReady(
-                "the other members have a quorum, and their newer writes would be lost"
-            )
-        }
     }
 }

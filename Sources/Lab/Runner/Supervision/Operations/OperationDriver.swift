@@ -16,6 +16,8 @@ actor OperationDriver: FaultDriver {
     var store: MemberStore?
     /// The hosts that the checks could not reach, and what they corrected on the others.
     var hosts: (lost: [String], changes: [ProbeResult]) = ([], [])
+    /// The planner's only step for this operation; nil for a rolling one, and where the planner has no part.
+    var plannedStep: LoggedStep?
     private var results: [ProbeResult] = []
 
     init?(_ fault: Fault, admin: ClusterAdmin) {
@@ -108,9 +110,9 @@ actor OperationDriver: FaultDriver {
     }
 
     /// The members that a forced restore leaves out.
-    func droppedMembers(among members: [ResolvedMember]) -> [ResolvedMember] {
-        guard case .restore = self.operation, self.isForced else { return [] }
-        return members.filter { self.hosts.lost.contains($0.host) }
+    private func droppedMembers(among members: [ResolvedMember]) -> [ResolvedMember] {
+        guard case .restore(.backup, let dropped) = self.plannedStep?.step else { return [] }
+        return members.filter { dropped.contains($0.name) }
     }
 
     /// The members that `@all` did not match.
@@ -174,6 +176,9 @@ actor OperationDriver: FaultDriver {
         case .promote, .remove, .moveLeader, .compact, .defrag, .backup, .rotateCertificates,
             .forceNewCluster, .updateMember, .emptyDisk, .named:
             break
+        }
+        if let step = self.plannedStep, !self.admin.isOwnedByRun {
+            self.admin.roster.directory.log(step)
         }
         try await self.admin.roster.update { [pending, added] cluster in
             cluster.pendingOperation = pending

@@ -41,8 +41,7 @@ actor SnapshotIsolationDriver: FaultDriver {
         }
         do {
             try await self.admin.requireHealth(of: self.members)
-            let voters = await self.admin.roster.cluster.voters.map(\.name)
-            try await self.admin.requireQuorum(of: voters, without: self.members)
+            try await self.admin.requireQuorum(without: self.members)
         } catch let error as FaultNotReady {
             throw FaultNotReady("\(fault): \(error)")
         }

@@ -34,14 +34,55 @@ extension ClusterDirectory {
     ///
     /// An installed cluster gets one if it has none, or if another operator has changed the cluster.
     package func runningClient() async throws -> ControlClient {
+        try await self.prepareToAttach()
+        return try await self.loggedInClient()
+    }
+
+    /// Gives `body` a client for requests that change nothing, and leaves no supervisor that it has started.
+    package func looking<Value>(_ body: (ControlClient) async throws -> Value) async throws -> Value
+    {
+        try await self.prepareToAttach()
+        guard self.isInstalled, !self.isSupervised, try await self.attach() else {
+            return try await body(self.loggedInClient())
+        }
+        do {
+            try await self.awaitFirstObservation()
+            let value = try await body(self.client)
+            await self.endUnusedSupervisor()
+            return value
+        } catch {
+            await self.endUnusedSupervisor()
+            throw error
+        }
+    }
+
+    private func prepareToAttach() async throws {
         try await self.refresh()
         try self.checkIsNotBetweenUnits()
         try await self.detachOtherProgram()
-        if self.isSupervised, try self.cluster()?.usesSystemd == true {
-            // The supervisor uses this command's ssh from now on.
-            _ = try? await self.client.send(.login(SSHLogin.own))
+    }
+
+    /// The supervisor uses this command's ssh from now on.
+    private func logIn() async -> Bool {
+        guard self.isSupervised, (try? self.cluster())?.usesSystemd == true else { return false }
+        return (try? await self.client.send(.login(SSHLogin.own))) != nil
+    }
+
+    private func endUnusedSupervisor() async {
+        guard case .running(let record) = self.supervision(),
+            (try? await self.client.send(.endIfUnused)) != nil
+        else { return }
+        await pollUntil(within: .seconds(2), every: .milliseconds(5)) { !record.supervisor.isAlive }
+    }
+
+    private func loggedInClient() async throws -> ControlClient {
+        if await !self.logIn(), self.isInstalled {
+            // A supervisor that refuses the login is about to end.
+            await pollUntil(within: .seconds(10)) { !self.isSupervised }
+            _ = try await self.attach()
+            _ = await self.logIn()
+            try await self.awaitFirstObservation()
         }
-        if self.isInstalled, !self.isSupervised { try await self.attach() }
         switch self.supervision() {
         case .running:
             return self.client
@@ -131,21 +172,25 @@ extension ClusterDirectory {
         try self.cleanUpAfterDeath(of: record)
     }
 
-    private func startSupervisorIfNone() async throws {
+    private func startSupervisorIfNone() async throws -> Bool {
         try await self.awaitStartingSupervisor()
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
-        guard !self.isSupervised else { return }
+        guard !self.isSupervised else { return false }
         _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+        return true
     }
 
-    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
-    private func attach() async throws {
+    /// Starts a supervisor for installed units; returns false if another command has done so.
+    private func attach() async throws -> Bool {
         do {
-            try await self.startSupervisorIfNone()
+            return try await self.startSupervisorIfNone()
         } catch {
             // Another command may have been faster. If it was interrupted, its supervisor exits again.
-            try await self.startSupervisorIfNone()
+            return try await self.startSupervisorIfNone()
         }
+    }
+
+    private func awaitFirstObservation() async throws {
         try await pollUntil(within: .seconds(3)) {
             let status = try await self.client.status()
             // On a busy machine, the first request to a healthy member can time out.

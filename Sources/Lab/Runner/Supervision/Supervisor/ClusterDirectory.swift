@@ -32,6 +32,7 @@ package enum Supervision: Hashable, Sendable {
 ///     supervisor.lock         held by the supervisor while it lives
 ///     control.sock            where it answers
 ///     supervisor.log          what it said
+///     steps.jsonl             the planner's steps, each with the observation that led to it
 ///     notify/                 where the members say that they are ready, and ssh's sockets
 ///     faults-allowed          the user's consent to faults on an installed cluster
 ///     first-start-pending     no member of a new installed or remote cluster has served yet
@@ -56,6 +57,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     package var controlPath: String { "\(self.path)/\(LabState.controlName)" }
     package var supervisorLogPath: String { "\(self.path)/supervisor.log" }
     package var secretsPath: String { "\(self.path)/\(ClusterSecrets.name)" }
+    var stepsPath: String { "\(self.path)/steps.jsonl" }
     var recordPath: String { "\(self.path)/supervisor.json" }
     var hostRecordPath: String { "\(self.path)/host-record.json" }
     var lockPath: String { "\(self.path)/supervisor.lock" }
@@ -81,7 +83,7 @@ package struct ClusterDirectory: Hashable, Sendable {
         [
             self.clusterPath, self.unitsPath, self.recordPath, self.lockPath, self.controlPath,
             self.runtimePath, self.dataPath, self.secretsPath, self.consentPath, self.cleanupPath,
-            self.quotaAlarmPath, self.firstStartPath, self.hostRecordPath,
+            self.quotaAlarmPath, self.firstStartPath, self.hostRecordPath, self.stepsPath,
         ] + self.logs
     }
 
@@ -171,6 +173,12 @@ package struct ClusterDirectory: Hashable, Sendable {
         return try await tasks.values().flatMap(\.self)
     }
 
+    /// Writes the unit that a member has waited for until its restart, and returns a sentence for each change.
+    package func writeUnit(of member: String, on host: HostComparison) async throws -> [String] {
+        try self.writeUnits(of: host.installer.cluster, source: ResolvedCluster.recordName)
+        return try await host.writeUnit(of: member, from: self.unitsPath)
+    }
+
     /// Whether the cluster's first start is over, so that a member without data has lost it.
     package var hasServed: Bool { !Files.exists(self.firstStartPath) }
 
@@ -184,6 +192,12 @@ package struct ClusterDirectory: Hashable, Sendable {
         for unit in UnitRenderer(cluster, source: source).all() {
             let path = "\(self.unitsPath)/\(unit.name)"
             try Files.writeAtomically(unit.text.utf8, to: path)
+            let variables = "\(self.unitsPath)/\(UnitRenderer.Unit.variablesName(of: unit.name))"
+            if let text = unit.variables {
+                try Files.writeAtomically(text.utf8, to: variables, mode: 0o600)
+            } else {
+                try Files.remove(variables)
+            }
         }
     }
 

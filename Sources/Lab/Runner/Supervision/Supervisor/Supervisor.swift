@@ -5,6 +5,7 @@ import ClusterModel
 import Clusters
 import Faults
 import LabPlatform
+import Planning
 import Platform
 
 /// Supervises one cluster: its members, proxies and faults.
@@ -12,6 +13,11 @@ import Platform
 /// Everything it owns ends with its process: members by the parent-death signal and the guardian,
 /// proxies because they are sockets of this process. Under systemd, each host's lease ends the faults.
 actor Supervisor {
+    /// What the commands so far want of the supervisor of an installed cluster.
+    private enum Use {
+        case onlyLooks, changes, ended
+    }
+
     nonisolated let directory: ClusterDirectory
     nonisolated let events = Broadcast<SupervisorEvent>()
     nonisolated let roster: Roster
@@ -26,6 +32,7 @@ actor Supervisor {
     /// The completion of an operation that an earlier supervisor left unfinished.
     private var resumption: (fault: Fault, task: Task<Void, any Error>)?
     private var isEnding = false
+    private var use = Use.onlyLooks
     /// The time of the last request, and the number of those in progress.
     private var activity = (time: ContinuousClock.now, requests: 0)
     private let startedAt = MonotonicClock.wallSeconds()
@@ -98,16 +105,27 @@ actor Supervisor {
         try await self.startComponents(of: cluster)
         let admin = ClusterAdmin(roster: self.roster, injector: self.faults, isOwnedByRun: false)
         await admin.watchDamagedMembers()
-        guard let pending = cluster.pendingOperation else {
-            // The copies of a restore that was interrupted before it stopped any member.
-            // Those of an installed cluster may be another operator's, and the next restore deletes them.
-            for path in cluster.localStorage where !cluster.hasForeignUnits && !cluster.keepsRecord
-            {
-                try? Files.remove(ResolvedCluster.staged(path))
-            }
-            return
+        // The copies of a restore that was interrupted before it stopped any member.
+        // Those of an installed cluster may be another operator's, and the next restore deletes them.
+        for path in cluster.localStorage
+        where !isResuming && !cluster.hasForeignUnits && !cluster.keepsRecord {
+            try? Files.remove(ResolvedCluster.staged(path))
         }
-        self.resume(pending)
+        // A mere look at an installed cluster changes nothing.
+        if cluster.isInstalled != true || self.isOwnedByRun { await self.beginChanges() }
+    }
+
+    /// The first call continues the unfinished operation.
+    private func beginChanges() async {
+        guard self.use == .onlyLooks else { return }
+        self.use = .changes
+        if let pending = await self.roster.cluster.pendingOperation { self.resume(pending) }
+    }
+
+    /// Returns whether it may end because commands have only looked, and then accepts no login.
+    func endUse() -> Bool {
+        if self.use == .onlyLooks { self.use = .ended }
+        return self.use == .ended
     }
 
     private func resume(_ pending: PendingOperation) {
@@ -132,6 +150,7 @@ actor Supervisor {
 
     /// Waits for the unfinished operation, and tries one again that has failed before.
     private func finishPendingOperation() async throws {
+        await self.beginChanges()
         let isRequested = await self.faults.activeRecords.contains { $0.fault.operation != nil }
         if let pending = await self.roster.cluster.pendingOperation, !isRequested,
             self.resumption?.fault != pending.fault
@@ -260,7 +279,7 @@ actor Supervisor {
 }
 
 extension Supervisor {
-    /// Answers a request other than `events` and `down`, which concern the whole process.
+    /// Answers a request other than `events` and those that end the whole process.
     func answer(_ request: ControlRequest) async -> ControlResponse {
         self.activity.requests += 1
         defer { self.activity = (.now, self.activity.requests - 1) }
@@ -308,6 +327,10 @@ extension Supervisor {
             return .fault(
                 try await fault.needsHostLock ? self.admin.withHostLock(inject) : inject()
             )
+        case .plan(let fault, let seed):
+            let action = try await self.faults.action(of: fault, seed: seed)
+            let steps = try await OperationDriver(fault, admin: self.admin)?.plan(fault, action)
+            return .plan(steps ?? [], members: action.members)
         case .heal(let id):
             return .faults(try await self.heal(id))
         case .faults:
@@ -351,12 +374,16 @@ extension Supervisor {
             try await ServiceAdmin(admin: self.admin).checkCatchUp(of: name)
         case .lostHosts(let hosts): try await self.noteLostHosts(hosts)
         case .login(let variables):
+            guard self.use != .ended, !self.isEnding else {
+                throw ControlError("the supervisor of \(self.name) is ending")
+            }
+            await self.beginChanges()
             // A command without an agent, such as a monitor's status, must not cut off an operation.
             let isOperating = await self.faults.activeRecords.contains { $0.fault.operation != nil }
             if !isOperating { SSHLogin.adopt(variables) }
         case .resume:
             try await self.finishPendingOperation()
-        case .events, .down:
+        case .events, .down, .endIfUnused:
             preconditionFailure("the connection answers \(request) itself")
         }
         return .done

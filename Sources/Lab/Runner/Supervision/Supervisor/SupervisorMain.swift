@@ -112,6 +112,11 @@ package struct SupervisorMain: Sendable {
                 for await event in supervisor.events.listen(buffering: 2 * Service.linesMax) {
                     try await answer(.event(event))
                 }
+            case .endIfUnused:
+                guard await supervisor.endUse() else {
+                    return try await answer(.refused(sentence: "it is in use", exitCode: 3))
+                }
+                await Self.answer(.down(isOrderly: true), supervisor, end, answer)
             case .down(let isOrderly):
                 await supervisor.end(isOrderly: isOrderly)
                 try await answer(.done)

@@ -53,6 +53,20 @@ struct ConsentOption: ParsableArguments {
     var value: Consent { Consent(isGiven: self.yes) }
 }
 
+/// The option of the commands that change a cluster.
+struct DryRunOption: ParsableArguments {
+    @Flag(name: .customLong("dry-run"), help: "Print the steps, and change nothing.")
+    var isSet = false
+}
+
+extension OutputOptions {
+    /// Prints plans, and throws the error with which their command would end.
+    func finish(with plans: [ChangePlan]) throws {
+        print(try self.show(plans, as: plans.map(\.text).joined(separator: "\n")))
+        if let refusal = plans.compactMap(\.refusal).first { throw refusal }
+    }
+}
+
 /// The launcher of a cluster that a command starts.
 struct LauncherOption: ParsableArguments {
     @Option(help: "Program that runs the members. Overrides the cluster file.")

@@ -13,8 +13,8 @@ struct DownCommand: AsyncParsableCommand {
             deleted while any process uses a member's data. On an installed or remote cluster, \
             --volumes asks first.
 
-            --volumes also deletes the timer's backups, unless they are in a directory that \
-            you chose with stateDirectory or a symbolic link.
+            --volumes deletes the timer's backups only after that question or with --yes, and never \
+            in a directory that you chose with stateDirectory or a symbolic link.
             """,
         example: "tern down five --volumes"
     )
@@ -23,7 +23,7 @@ struct DownCommand: AsyncParsableCommand {
 
     @Flag(
         name: [.customShort("v"), .long],
-        help: "Also delete the data, backups, logs and other state."
+        help: "Also delete the data, logs and other state."
     )
     var volumes = false
 
@@ -33,6 +33,7 @@ struct DownCommand: AsyncParsableCommand {
     @Flag(help: "Skip hosts that cannot be reached, and leave their members as they are.")
     var force = false
 
+    @OptionGroup var dryRun: DryRunOption
     @OptionGroup var consent: ConsentOption
     @OptionGroup var options: OutputOptions
 
@@ -43,11 +44,18 @@ struct DownCommand: AsyncParsableCommand {
             all: self.all,
             deletesData: self.volumes
         )
+        if self.dryRun.isSet {
+            var plans: [ChangePlan] = []
+            for directory in directories {
+                plans.append(try await self.down(of: directory).plan(deletesData: self.volumes))
+            }
+            return try self.options.finish(with: plans)
+        }
         var results: [ClusterDown.Result] = []
         var failures: [any Error] = []
         // A cluster that cannot be removed does not keep the others up.
         for directory in directories {
-            let down = ClusterDown(directory, catalog: catalog, isForced: self.force)
+            let down = self.down(of: directory)
             do {
                 // The question must show the members that the cluster has now.
                 if self.volumes { try await directory.refresh() }
@@ -75,5 +83,12 @@ struct DownCommand: AsyncParsableCommand {
         }
         for failure in failures.dropLast() { note("tern: \(failure)") }
         if let failure = failures.last { throw failure }
+    }
+
+    private func down(of directory: ClusterDirectory) -> ClusterDown {
+        var down = ClusterDown(directory, isForced: self.force)
+        // For such a cluster, the question names the backups.
+        down.mayDeleteBackups = self.consent.yes || (try? directory.cluster())?.protectsData == true
+        return down
     }
 }

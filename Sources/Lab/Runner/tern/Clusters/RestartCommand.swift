@@ -17,12 +17,18 @@ struct RestartCommand: AsyncParsableCommand {
     var force = false
 
     @OptionGroup var consent: ConsentOption
+    @OptionGroup var dryRun: DryRunOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
         var actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
         actions.isClusterNamed = self.cluster.cluster != nil
+        if self.dryRun.isSet {
+            return try await self.options.finish(with: [
+                actions.planRestart(self.members, isForced: self.force)
+            ])
+        }
         let result = try await actions.restart(self.members, isForced: self.force, note: note)
         print(try self.options.show(result.status, as: result.text))
     }

@@ -11,11 +11,15 @@ struct StartCommand: AsyncParsableCommand {
     @Argument(help: "Member names, or @all for all members that are down.")
     var members: [String]
 
+    @OptionGroup var dryRun: DryRunOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
         let actions = ClusterActions(on: try self.cluster.directory())
+        if self.dryRun.isSet {
+            return try await self.options.finish(with: [actions.planStart(self.members)])
+        }
         let result = try await actions.start(self.members, note: note)
         print(try self.options.show(result.status, as: result.text))
     }

@@ -18,12 +18,16 @@ struct StopCommand: AsyncParsableCommand {
     var members: [String]
 
     @OptionGroup var consent: ConsentOption
+    @OptionGroup var dryRun: DryRunOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
         var actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
         actions.isClusterNamed = self.cluster.cluster != nil
+        if self.dryRun.isSet {
+            return try await self.options.finish(with: [actions.planStop(self.members)])
+        }
         let result = try await actions.stop(self.members)
         print(try self.options.show(result.status, as: result.text))
     }

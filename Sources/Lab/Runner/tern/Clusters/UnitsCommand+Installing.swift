@@ -51,6 +51,7 @@ extension UnitsCommand {
         )
         var clientsTrustNewAuthority = false
 
+        @OptionGroup var dryRun: DryRunOption
         @OptionGroup var consent: ConsentOption
         @OptionGroup var timeout: TimeoutOption
         @OptionGroup var launcher: LauncherOption
@@ -77,6 +78,7 @@ extension UnitsCommand {
                 catalog: catalog,
                 progress: note
             )
+            if self.dryRun.isSet { return try await self.options.finish(with: [up.plan()]) }
             let result = try await Interruption.whileWatching { try await up.run() }
             print(try self.options.show(result, as: ClusterText.up(result)))
         }
@@ -111,7 +113,7 @@ extension UnitsCommand {
                 launcher: self.launcher.launcher
             )
             let differences = try await InstalledUnits(preview.cluster).differences(
-                to: preview.units(ofMember: nil)
+                toUnitsOf: preview.file
             )
             let text =
                 differences.isEmpty
@@ -147,13 +149,18 @@ extension UnitsCommand {
         )
         var force = false
 
+        @OptionGroup var dryRun: DryRunOption
         @OptionGroup var options: OutputOptions
 
         func run() async throws {
             let directory = try ClusterCatalog().find(self.name, among: .any)
+            let down = ClusterDown(directory, isForced: self.force)
+            if self.dryRun.isSet {
+                let plan = try await self.handBack ? down.planHandBack() : down.planUninstall()
+                return try self.options.finish(with: [plan])
+            }
             let result = try await ClusterCatalog().withLock(on: directory, progress: note) {
-                let down = ClusterDown(directory, isForced: self.force)
-                return try await self.handBack ? down.handBack(progress: note) : down.uninstall()
+                try await self.handBack ? down.handBack(progress: note) : down.uninstall()
             }
             print(try self.options.show(result, as: ClusterText.uninstalled(result)))
         }

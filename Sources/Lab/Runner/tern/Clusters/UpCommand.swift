@@ -67,6 +67,7 @@ struct UpCommand: AsyncParsableCommand {
     @Flag(name: .shortAndLong, help: "No effect: the cluster always runs in the background.")
     var detach = false
 
+    @OptionGroup var dryRun: DryRunOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
@@ -89,6 +90,7 @@ struct UpCommand: AsyncParsableCommand {
             catalog: catalog,
             progress: note
         )
+        if self.dryRun.isSet { return try await self.options.finish(with: [up.plan()]) }
         let result = try await Interruption.whileWatching { try await up.run() }
         print(try self.options.show(result, as: ClusterText.up(result)))
     }

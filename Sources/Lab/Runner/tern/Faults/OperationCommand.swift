@@ -15,10 +15,14 @@ struct OperationCommand<Verb: FaultVerb>: AsyncParsableCommand {
     }
 
     @OptionGroup var arguments: FaultArguments<Verb>
+    @OptionGroup var dryRun: DryRunOption
     @OptionGroup var options: FaultOptions
 
     func run() async throws {
         let fault = try self.arguments.fault()
-        try await self.options.inject(FaultRequest(fault, for: nil, seed: self.options.seed))
+        let request = try FaultRequest(fault, for: nil, seed: self.options.seed)
+        guard self.dryRun.isSet else { return try await self.options.inject(request) }
+        let actions = ClusterActions(on: try self.options.cluster.directory())
+        try await self.options.output.finish(with: [actions.plan(request)])
     }
 }

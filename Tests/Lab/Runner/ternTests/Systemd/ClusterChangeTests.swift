@@ -24,7 +24,7 @@ import Testing
                 before=$(supervisor)
                 cp "$(command -v tern)" upgraded
                 ./upgraded status >out
-                [ "$(supervisor)" != "$before" ]
+                [ ! -e "/proc/$before/exe" ]
                 for setting in 'flags: {force-new-cluster: true}' 'environment: {ETCD_FORCE_NEW_CLUSTER: 1}'; do
                     file "$setting"
                     exits 64 units install lab.yaml

@@ -333,7 +333,7 @@ import Testing
     {
         let result = try await BuiltTool.run(
             "\(BuiltTool.repository())/scripts/acceptance/take_over.py",
-            [Files.parent(of: BuiltTool.path("tern")), Files.parent(of: ToolLookup.etcd())],
+            [BuiltTool.path("tern-replan"), ToolLookup.etcd()].map(Files.parent(of:)),
             limit: .seconds(600)
         )
         if result.status == 77 { try Test.cancel("needs a private systemd: \(result.output)") }

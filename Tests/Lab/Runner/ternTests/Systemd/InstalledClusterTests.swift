@@ -9,7 +9,7 @@ import Testing
     @Test func `a drawn sequence of commands and accidents keeps the data`() async throws {
         let result = try await BuiltTool.run(
             "\(BuiltTool.repository())/scripts/acceptance/operator_sequences.py",
-            [Files.parent(of: BuiltTool.path("tern")), Files.parent(of: ToolLookup.etcd())]
+            [BuiltTool.path("tern-replan"), ToolLookup.etcd()].map(Files.parent(of:))
                 + ["--first=4", "--count=1", "--steps=4"],
             limit: .seconds(600)
         )
@@ -74,7 +74,9 @@ import Testing
             shows 'n1 has its data in'
             file 'heartbeat-interval: 5000'
             exits 3 units install lab.yaml
-            shows 'No other member was stopped'
+            shows 'It serves with its old settings again'
+            systemctl is-active tern-lab-n{1,2,3} | uniq | diff - <(echo active)
+            if grep heartbeat-interval /etc/systemd/system/tern-lab-n*; then false; fi
             file ''
             exits 0 units install lab.yaml
             [ "$(pids | grep -cxFf before)" = 2 ]

@@ -60,7 +60,7 @@ extension ServiceAdmin {
         if self.admin.overlapsFaults {
             // These checks did not precede the command, and the member may have the last copy of a write.
             try await self.persist("remove \(member.name)") {
-                try await self.admin.requireQuorum(without: member.name)
+                try await self.admin.requireQuorum(without: [member.name])
                 try await self.requireCopies(besides: member.name)
             }
         }

@@ -53,11 +53,9 @@ struct ServiceAdmin: MemberProcedures {
         _ = try await self.leader()
     }
 
-    /// The quorum of a system is unknown, so all other members must be healthy.
-    func requireQuorum(of voters: [String], without excluded: [String]) async throws {
-        try await self.requireLeader()
-        let others = voters.filter { self.cluster[$0] != nil && !excluded.contains($0) }
-        try await self.admin.requireHealth(of: others, ", and the system may need it meanwhile")
+    func servingMembers() async -> [String] {
+        do { try await self.requireLeader() } catch { return [] }
+        return await self.healthyMembers()
     }
 
     /// The leader; without roles, a healthy member, which is `member` only if there is no other.
@@ -120,7 +118,6 @@ struct ServiceAdmin: MemberProcedures {
         if let program = self.cluster.group(of: changed)?.service.command.first {
             changed.store?.binary = program
         }
-        try await self.admin.awaitSpare(member, pending)
         let isHealthy = await self.healthyMembers().contains(member.name)
         let former = isHealthy ? try await self.version(of: member) : nil
         await self.claim(member)

@@ -1,0 +1,119 @@
+import TestSupport
+import Testing
+
+/// Dry runs, changes that reach one member first, and the units of installed members.
+@Suite(.serialized) struct PlannedChangeTests {
+    /// `state` prints all that a look must not change.
+    private static let helpers = #"""
+        units=/etc/systemd/system
+        file() { cluster 'members: 3' "store: {kind: tern, $1}" "${@:2}" >lab.yaml; }
+        pids() { systemctl show --value -p MainPID tern-lab-n{1,2,3} | grep .; }
+        state() { pids; cat $units/tern-lab* /etc/tern-lab/lab/* 2>/dev/null | cksum || true; pgrep -x tern || true; }
+        leave() { kill "$(supervisor)"; gone() { ! pgrep -x tern >/dev/null; }; await gone; }
+
+        """#
+
+    @Test func `a dry run prints the steps, and a look leaves no process`() async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml --dry-run
+                shows 'write tern-lab-n1.service'
+                shows 'start n1, n2, n3$'
+                clean
+                [ ! -e state/tern/clusters/lab ]
+                exits 0 units install lab.yaml
+                exits 0 backup saved.db --yes
+                exits 0 stop n3
+                leave
+                state >before
+
+                exits 0 status
+                exits 0 up lab --dry-run
+                shows '1. start n3$'
+                exits 3 restart n1 --dry-run
+                shows 'only 1 of 3 voters would serve'
+                exits 3 replace n1 --dry-run
+                shows 'would lose its quorum'
+                exits 0 stop n1 --dry-run
+                shows 'stop n1, which leaves no quorum'
+                exits 0 replace n3 --dry-run
+                shows 'remove n3 from the cluster, and add it again'
+                exits 0 restore saved.db --dry-run
+                shows 'new cluster from the backup'
+                exits 3 force-new-cluster n1 --dry-run
+                exits 0 down lab -v --dry-run
+                shows 'delete the data of n2'
+                exits 0 units uninstall lab --dry-run
+                state | diff before -
+
+                exits 0 start n3
+                leader=$(tern status -o json | sed -n 's/^  "leader" : "\(.*\)",/\1/p')
+                leave
+                state >before
+                file 'flags: {snapshot-count: 7}'
+                exits 0 units install lab.yaml --dry-run
+                shows "3. restart $leader with its new settings"
+                state | diff before -
+                """#
+        )
+    }
+
+    @Test func `neither an upgrade nor a replacement costs the quorum`() async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml
+                cp "$(command -v ternd)" /srv/patched
+                exits 0 stop n3
+                pids >before
+                exits 3 upgrade n1 --store tern --binary /srv/patched --yes
+                exits 3 replace n1 --yes
+                pids | diff before -
+                exits 0 start n3
+
+                # It passes the checks, and fails on a member's data.
+                printf '#!/bin/sh\n[ -z "$NOTIFY_SOCKET" ] || exit 1\nexec /srv/patched "$@"\n' >/srv/broken
+                chmod +x /srv/broken
+                exits 3 upgrade @all --store tern --binary /srv/broken --yes
+                shows 'serves on .*ternd again'
+                if grep broken $units/tern-lab-n*; then false; fi
+                await exits 0 status --check
+                """#
+        )
+    }
+
+    @Test func `members get an account, a sandbox, and variables that only root can read`()
+        async throws
+    {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                secret() { file "environment: {TOKEN: '$1'}" 'systemd: {user: shop}' "${@:2}"; }
+                has_token() { grep -qzxF "TOKEN=$1" "/proc/$(pids | head -n 1)/environ"; }
+                secret 'hidden "$a" `b` 50% \c'
+                chmod 700 .
+                exits 64 units install lab.yaml
+                shows 'the account shop has no permission'
+                secret 'hidden "$a" `b` 50% \c' 'stateDirectory: /srv/lab'
+                exits 0 units install lab.yaml
+                [ "$(ps -o user= -C ternd | uniq)" = shop ]
+                has_token 'hidden "$a" `b` 50% \c'
+                systemctl show tern-lab-n1 >shown
+                if grep hidden shown $units/tern-lab-n*; then false; fi
+                if setpriv --reuid shop grep -r hidden /etc/tern-lab; then false; fi
+                grep -q '^After=.*time-sync.target' shown
+                grep -qx 'Seccomp:.2' "/proc/$(pids | head -n 1)/status"
+                grep -qx ProtectProc=invisible shown
+                exits 0 units diff lab.yaml
+
+                secret changed 'stateDirectory: /srv/lab'
+                exits 1 units diff lab.yaml
+                exits 0 units install lab.yaml
+                has_token changed
+                file '' 'systemd: {user: shop}' 'stateDirectory: /srv/lab'
+                exits 0 units install lab.yaml
+                if grep -r changed /etc/tern-lab; then false; fi
+                """#
+        )
+    }
+}
