@@ -95,7 +95,7 @@ struct ModelCluster {
 
     var observation: ObservedCluster { self.observation(of: self.members.map(\.name)) }
 
-    /// What the lab sees with a record of these members. Only one that answers can name the others.
+    /// What the lab sees with a record of these members; only one that answers can name the others.
     func observation(of names: [String]) -> ObservedCluster {
         let known = self.hosts.filter { names.contains($0.name) }
         let others: [ObservedCluster.Service] =

@@ -82,7 +82,7 @@ struct TakeOver: Sendable {
         )
     }
 
-    /// Looks at the members, and shows the difference. It changes nothing.
+    /// Looks at the members and shows the difference, without a change.
     private func planned(
         for request: UpRequest,
         after known: ResolvedCluster?
