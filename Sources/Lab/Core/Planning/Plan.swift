@@ -41,10 +41,16 @@ package struct Plan: Sendable {
         self.steps.append(step)
     }
 
+    /// A member that runs without serving beside a quorum is cut off, and no restart cures that.
     private mutating func expectService(of names: [String]) {
-        self.cluster.change(names) { member in
-            member.process = .running
-            if !member.service.serves { member.service = .follower }
-        }
+        let hadQuorum = self.cluster.voters.contains(where: \.service.serves)
+        let started = names.filter { self.cluster[$0]?.service == .down }
+        self.cluster.change(started) { ($0.process, $0.service) = (.running, .leaderless) }
+        let waiting = self.cluster.members.filter { $0.service == .leaderless }.map(\.name)
+        guard
+            hadQuorum
+                || self.cluster.isMajority(self.cluster.voters.count(where: \.service.answers))
+        else { return }
+        self.cluster.change(hadQuorum ? started : waiting) { $0.service = .follower }
     }
 }

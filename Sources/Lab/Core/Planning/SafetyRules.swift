@@ -45,14 +45,19 @@ extension ObservedCluster {
         let stopped = self.voters.filter { names.contains($0.name) }.map(\.service)
         let all = self.voters.map(\.service) + self.unrecordedVoters
         let mayHaveQuorum =
-            all.contains(where: \.serves) || self.isMajority(all.count { $0 != .down })
+            !self.needsOnlyMajority || all.contains(where: \.serves)
+            || self.isMajority(all.count { $0 != .down })
         return mayHaveQuorum && stopped.contains { $0 != .down }
             && self.shortfall(without: names) != nil
     }
 
     /// Whether the voters that have a process would suffice without these members, once they serve.
     func mayRegainQuorum(without names: [String]) -> Bool {
-        self.isMajority(self.voters.count { $0.process != .absent && !names.contains($0.name) })
+        var later = self
+        later.change(self.voters.map(\.name)) {
+            $0.service = $0.process == .absent ? .down : .follower
+        }
+        return later.shortfall(without: names) == nil
     }
 
     /// The reason why the cluster could not serve during or after a change of its members; nil if it can.

@@ -397,6 +397,8 @@ package struct ClusterUp: Sendable {
             executable: self.request.executable
         )
         defer { withExtendedLifetime(supervisor) {} }
+        // Otherwise it would end with another command's look.
+        if cluster.isInstalled == true { try await directory.client.send(.login(SSHLogin.own)) }
         try await self.resumeOperation(of: cluster, in: directory)
         if cluster.protectsData, cluster.usesSystemd {
             try await self.convergence(of: directory).run()

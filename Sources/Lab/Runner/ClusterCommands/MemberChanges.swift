@@ -67,7 +67,14 @@ struct MemberChanges {
     func plan(_ goals: [ClusterGoal]) async throws -> ChangePlan {
         let status = try await self.client.status()
         let plan = Plan(towards: goals, from: self.units.observation(with: status))
-        var result = ChangePlan(of: self.cluster.name, plan.steps.map { $0.phrase() })
+        let phrases = plan.steps.map { step in
+            guard case .restart(let restart) = step, self.cluster[restart.member]?.nextStore != nil
+            else {
+                return step.phrase()
+            }
+            return step.phrase(restartingAs: "upgrade")
+        }
+        var result = ChangePlan(of: self.cluster.name, phrases)
         result.refusal = plan.refusal.map { self.error(for: $0, in: status) }
         return result
     }
@@ -111,7 +118,8 @@ struct MemberChanges {
             try await StartedMembers([name], of: self.client).restart(within: self.timeout)
                 .forEach(self.progress)
         } catch let error as ControlError {
-            guard step.revertsOnFailure, let host, try await self.revert(name, on: host) else {
+            guard step.revertsOnFailure, let host, (try? await self.revert(name, on: host)) == true
+            else {
                 throw error
             }
             throw ControlError("\(error). It serves with its old settings again")

@@ -140,6 +140,25 @@ import Testing
         #expect(cluster.shortfall(without: ["n5"]) == nil)
     }
 
+    @Test func `a rolling restart of a pair waits for its other member`() {
+        var cluster = ModelCluster(size: 2).observation
+        cluster.needsOnlyMajority = false
+        cluster.change(["n2"]) { $0.service = .unknown }
+        let decision = Planner.next(
+            towards: .restart(["n1"], .afterConsent),
+            in: cluster,
+            after: []
+        )
+        #expect(decision != decision.withoutWaiting)
+    }
+
+    @Test func `a plan does not count on a restart to end a partition`() {
+        var cluster = ModelCluster(size: 3)
+        cluster.change("n3") { $0.isIsolated = true }
+        let goal = ClusterGoal.restart(["n1", "n2", "n3"], .afterConsent)
+        #expect(Plan(towards: [goal], from: cluster.observation).refusal != nil)
+    }
+
     @Test func `a leader beside a voter that never started cannot remove it`() {
         var cluster = ModelCluster(size: 1).observation
         cluster.unrecordedVoters = [.down]

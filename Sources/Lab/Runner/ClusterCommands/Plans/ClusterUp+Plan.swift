@@ -5,7 +5,9 @@ import Planning
 import Supervision
 
 extension ClusterUp {
-    /// What `run` would do, after those of its checks that change nothing.
+    /// What `run` would do, after its checks.
+    ///
+    /// Those update this machine's cache of the record and the secrets, and try a new program on its host.
     package func plan() async throws -> ChangePlan {
         let directory = try self.request.directory(in: self.catalog)
         try self.request.checkIsUnclaimed(directory)

@@ -74,7 +74,7 @@ package struct InstalledUnits: Sendable {
             for member in withNewCopy where member.remoteHost == installer.shell.host {
                 try await installer.copyProgram(of: member, isTrial: false)
             }
-            let host = await HostComparison(installer)
+            let host = try await HostComparison.examining(installer)
             if hasServed { try await host.markMembers() }
             try await installer.install(
                 installer.files(from: directory.unitsPath, without: host.waitingUnits),
@@ -157,16 +157,24 @@ package struct InstalledUnits: Sendable {
         for installer in try installed.installers() {
             // A host without members may be gone.
             if installer.isFormer, await !installer.shell.isReachable() { continue }
-            var texts: [(path: String, text: String)] = []
-            for unit in units where installer.wantedUnits.contains(unit.name) {
-                texts.append((installer.path(of: unit.name), unit.text))
-                texts += unit.variables.map { [(installer.variablesPath(of: unit.name), $0)] } ?? []
+            var diffs: [(path: String, diff: String)] = []
+            let wanted = units.filter { installer.wantedUnits.contains($0.name) }
+            for (name, text) in wanted.map({ ($0.name, $0.text) })
+                + installer.unwantedUnits.map({ ($0, "") })
+            {
+                let path = installer.path(of: name)
+                diffs.append((path, try await installer.diff(ofFile: path, to: text)))
             }
-            texts += installer.unwantedUnits.map { (installer.path(of: $0), "") }
-            for (path, text) in texts {
-                let diff = try await installer.diff(ofFile: path, to: text)
-                guard !diff.isEmpty else { continue }
-                differences.append(Difference(host: installer.shell.host, path: path, diff: diff))
+            for unit in wanted {
+                diffs.append(
+                    (
+                        installer.variablesPath(of: unit.name),
+                        try await installer.diffOfVariables(of: unit)
+                    )
+                )
+            }
+            differences += diffs.filter { !$0.diff.isEmpty }.map {
+                Difference(host: installer.shell.host, path: $0.path, diff: $0.diff)
             }
         }
         return differences

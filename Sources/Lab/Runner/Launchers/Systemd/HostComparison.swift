@@ -70,6 +70,13 @@ package struct HostComparison: Sendable {
         }.values()
     }
 
+    /// Throws if the host cannot be examined.
+    package static func examining(_ installer: UnitInstaller) async throws -> HostComparison {
+        let host = await HostComparison(installer)
+        guard let failure = host.failure else { return host }
+        throw ClustersError("reading the units on \(installer.shell.name)", failure)
+    }
+
     package init(_ installer: UnitInstaller, isBrief: Bool = false) async {
         self.installer = installer
         do {

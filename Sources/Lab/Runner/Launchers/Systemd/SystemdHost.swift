@@ -91,7 +91,8 @@ package actor SystemdHost {
         guard let site = self.sites[installer.shell.host], await site.manager.isConnected else {
             return
         }
-        let waiting = installer.isPersistent ? await HostComparison(installer).waitingUnits : []
+        let waiting =
+            installer.isPersistent ? try await HostComparison.examining(installer).waitingUnits : []
         let files = try installer.files(from: directory, without: waiting)
         guard files != site.files else { return }
         try await installer.install(

@@ -16,7 +16,7 @@ extension UnitInstaller {
             save() {
                 id=$(systemctl $manager show --value -p InvocationID "$1")
                 [ -n "$id" ] && [ -f "$2" ] && [ ! -e \(directory)/"$id" ] || return 0
-                mkdir -p \(directory)
+                install -d -m 700 \(directory)
                 [ ! -f "$3" ] || cp -p "$3" \(directory)/"$id".env
                 cp "$2" \(directory)/"$id"
             }

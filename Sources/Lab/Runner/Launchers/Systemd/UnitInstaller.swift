@@ -181,6 +181,18 @@ package final class UnitInstaller: Sendable {
         return try await self.shell.run(script, for: "comparing \(path)")
     }
 
+    /// A line if a unit has other variables, without their values; otherwise empty.
+    package func diffOfVariables(of unit: UnitRenderer.Unit) async throws -> String {
+        guard let wanted = unit.variables else { return "" }
+        let path = self.variablesPath(of: unit.name)
+        let script = "[ ! -e \(ShellWord.quoted(path)) ] || cat \(ShellWord.quoted(path))"
+        guard try await self.shell.run(script, for: "comparing \(path)") != wanted else {
+            return ""
+        }
+        return
+            "\(self.shell.host.map { "\($0):" } ?? "")\(path) has other variables than the cluster file\n"
+    }
+
     private func copy(_ file: File) async throws {
         let path = file.path
         let (target, fresh) = (ShellWord.quoted(path), ShellWord.quoted("\(path).new"))

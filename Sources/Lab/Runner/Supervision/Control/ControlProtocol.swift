@@ -67,8 +67,10 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case checkCatchUp(member: String)
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
-    /// End as for `down`, unless a command has logged in; answered by `done` when it has ended.
-    case endIfUnused
+    /// Log in for requests that change nothing; answered by `done`.
+    case beginLook(login: [String: String])
+    /// End a look; answered by `done` if the supervisor has ended with it, because it has served only looks.
+    case endLook
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
     case down(isOrderly: Bool)
 }

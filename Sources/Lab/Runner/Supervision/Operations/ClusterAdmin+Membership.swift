@@ -139,6 +139,8 @@ extension ClusterAdmin {
         try await self.roster.update {
             $0.change(member.name) { ($0.joins, $0.formerPeerURL) = (true, nil) }
         }
+        // Without data, it needs the current list of members.
+        try await self.roster.writeWaitingUnits()
         // A verdict needs the moment of a repeated replacement too, which changes no record.
         if member.joins == true {
             let cluster = await self.roster.cluster.established

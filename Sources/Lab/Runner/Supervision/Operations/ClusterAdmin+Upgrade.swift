@@ -137,9 +137,9 @@ extension ClusterAdmin {
         let status: StatusResponse
         do { status = try await self.startAndCatchUp(changed) } catch let error as ControlError {
             guard pending.fault.kind == .upgrade,
-                await self.canRevert(member, of: cluster, from: store)
+                await self.canRevert(member, of: cluster, from: store),
+                (try? await self.revert(member)) != nil
             else { throw error }
-            try await self.revert(member)
             throw ControlError(
                 "\(error). \(member.name) serves on \(cluster.store(of: member).binary) again, and no further member was stopped"
             )
@@ -164,7 +164,9 @@ extension ClusterAdmin {
         from store: MemberStore
     ) async -> Bool {
         let former = cluster.store(of: member)
-        let isLast = !cluster.members.contains { $0 != member && cluster.store(of: $0) == former }
+        let isLast = !cluster.members.contains {
+            $0.name != member.name && cluster.store(of: $0) == former
+        }
         return await !self.roster.isEnded && cluster.protectsData && !isLast
             && former.kind == store.kind && former.binary != store.binary
     }

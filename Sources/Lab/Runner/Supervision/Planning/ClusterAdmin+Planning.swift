@@ -27,6 +27,8 @@ extension ClusterAdmin {
 
     /// Takes the remaining members of a rolling operation in the planner's order, each when the others serve.
     func roll(_ pending: PendingOperation) async throws -> [ProbeResult] {
+        // The experiment wants the faults to meet the members in the recorded order.
+        if self.overlapsFaults { return try await self.perform(pending, on: pending.members) }
         var results: [ProbeResult] = []
         var reconciler = Reconciler(
             in: self.isOwnedByRun ? nil : self.roster.directory,
@@ -42,10 +44,9 @@ extension ClusterAdmin {
             results += try await self.perform(pending, on: [name])
         }
         reconciler.patience = self.limit
-        let isForced = pending.fault.isForced || self.overlapsFaults
         do {
             try await reconciler.reach(
-                .restart(pending.members, isForced ? .forced : .afterConsent)
+                .restart(pending.members, pending.fault.isForced ? .forced : .afterConsent)
             )
         } catch let refusal as PlanRefusal {
             throw ControlError("cannot stop the next member: \(await self.text(of: refusal))")

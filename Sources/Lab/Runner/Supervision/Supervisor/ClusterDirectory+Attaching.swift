@@ -34,54 +34,45 @@ extension ClusterDirectory {
     ///
     /// An installed cluster gets one if it has none, or if another operator has changed the cluster.
     package func runningClient() async throws -> ControlClient {
-        try await self.prepareToAttach()
-        return try await self.loggedInClient()
+        try await self.client(after: .login(SSHLogin.own))
     }
 
-    /// Gives `body` a client for requests that change nothing, and leaves no supervisor that it has started.
+    /// Gives `body` a client for requests that change nothing; a supervisor that had only those then ends.
     package func looking<Value>(_ body: (ControlClient) async throws -> Value) async throws -> Value
     {
-        try await self.prepareToAttach()
-        guard self.isInstalled, !self.isSupervised, try await self.attach() else {
-            return try await body(self.loggedInClient())
-        }
+        let client = try await self.client(after: .beginLook(login: SSHLogin.own))
+        let supervision = self.supervision()
         do {
-            try await self.awaitFirstObservation()
-            let value = try await body(self.client)
-            await self.endUnusedSupervisor()
+            let value = try await body(client)
+            await self.endLook(at: supervision)
             return value
         } catch {
-            await self.endUnusedSupervisor()
+            await self.endLook(at: supervision)
             throw error
         }
     }
 
-    private func prepareToAttach() async throws {
-        try await self.refresh()
-        try self.checkIsNotBetweenUnits()
-        try await self.detachOtherProgram()
-    }
-
-    /// The supervisor uses this command's ssh from now on.
-    private func logIn() async -> Bool {
-        guard self.isSupervised, (try? self.cluster())?.usesSystemd == true else { return false }
-        return (try? await self.client.send(.login(SSHLogin.own))) != nil
-    }
-
-    private func endUnusedSupervisor() async {
-        guard case .running(let record) = self.supervision(),
-            (try? await self.client.send(.endIfUnused)) != nil
+    private func endLook(at supervision: Supervision) async {
+        guard self.isInstalled, case .running(let record) = supervision, record.supervisor.isAlive,
+            (try? await self.client.send(.endLook)) != nil
         else { return }
         await pollUntil(within: .seconds(2), every: .milliseconds(5)) { !record.supervisor.isAlive }
     }
 
-    private func loggedInClient() async throws -> ControlClient {
-        if await !self.logIn(), self.isInstalled {
+    /// The supervisor uses this command's ssh from now on.
+    private func logIn(_ request: ControlRequest) async -> Bool {
+        guard self.isSupervised, (try? self.cluster())?.usesSystemd == true else { return false }
+        return (try? await self.client.send(request)) != nil
+    }
+
+    private func client(after login: ControlRequest) async throws -> ControlClient {
+        try await self.refresh()
+        try self.checkIsNotBetweenUnits()
+        try await self.detachOtherProgram()
+        if await !self.logIn(login), self.isInstalled {
             // A supervisor that refuses the login is about to end.
             await pollUntil(within: .seconds(10)) { !self.isSupervised }
-            _ = try await self.attach()
-            _ = await self.logIn()
-            try await self.awaitFirstObservation()
+            try await self.attach(with: login)
         }
         switch self.supervision() {
         case .running:
@@ -172,25 +163,22 @@ extension ClusterDirectory {
         try self.cleanUpAfterDeath(of: record)
     }
 
-    private func startSupervisorIfNone() async throws -> Bool {
+    private func startSupervisorIfNone() async throws {
         try await self.awaitStartingSupervisor()
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
-        guard !self.isSupervised else { return false }
+        guard !self.isSupervised else { return }
         _ = try await SupervisorProcess.start(in: self, ownership: .detached)
-        return true
     }
 
-    /// Starts a supervisor for installed units; returns false if another command has done so.
-    private func attach() async throws -> Bool {
+    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
+    private func attach(with login: ControlRequest) async throws {
         do {
-            return try await self.startSupervisorIfNone()
+            try await self.startSupervisorIfNone()
         } catch {
             // Another command may have been faster. If it was interrupted, its supervisor exits again.
-            return try await self.startSupervisorIfNone()
+            try await self.startSupervisorIfNone()
         }
-    }
-
-    private func awaitFirstObservation() async throws {
+        _ = await self.logIn(login)
         try await pollUntil(within: .seconds(3)) {
             let status = try await self.client.status()
             // On a busy machine, the first request to a healthy member can time out.

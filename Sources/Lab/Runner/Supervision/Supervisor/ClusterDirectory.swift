@@ -147,7 +147,9 @@ package struct ClusterDirectory: Hashable, Sendable {
         try self.writeUnits(of: cluster, source: ResolvedCluster.recordName)
         for member in before.members where cluster[member.name] == nil {
             let unit = cluster.unitName(of: member)
-            try Files.remove("\(self.unitsPath)/\(unit)")
+            for name in [unit, UnitRenderer.Unit.variablesName(of: unit)] {
+                try Files.remove("\(self.unitsPath)/\(name)")
+            }
             try secrets.removeCertificate(of: member)
         }
     }

@@ -160,6 +160,13 @@ actor Roster {
         }
     }
 
+    /// Gives a stopped member of an installed cluster the unit for which it may have waited.
+    func writeWaitingUnits() async throws {
+        guard self.cluster.isInstalled == true else { return }
+        try self.directory.follow(self.cluster, after: self.cluster)
+        try await self.host.install(self.cluster, from: self.directory.unitsPath)
+    }
+
     nonisolated func announce(_ event: SupervisorEvent) { self.listener(event) }
 
     /// Stops the observer and all processes.

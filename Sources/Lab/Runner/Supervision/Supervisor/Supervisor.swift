@@ -33,6 +33,7 @@ actor Supervisor {
     private var resumption: (fault: Fault, task: Task<Void, any Error>)?
     private var isEnding = false
     private var use = Use.onlyLooks
+    private var openLooks = 0
     /// The time of the last request, and the number of those in progress.
     private var activity = (time: ContinuousClock.now, requests: 0)
     private let startedAt = MonotonicClock.wallSeconds()
@@ -73,7 +74,7 @@ actor Supervisor {
 
     /// Starts the members, unless `tern up` must check them first; throws when one cannot be executed.
     ///
-    /// An unfinished operation continues in the background, and starts its own members.
+    /// An unfinished operation starts its own members; on an installed cluster only after the first login.
     func start() async throws {
         try self.writeRecord()
         if let ignored = UnsupportedDirectives.sentence(await self.host.unsupportedDirectives) {
@@ -122,10 +123,22 @@ actor Supervisor {
         if let pending = await self.roster.cluster.pendingOperation { self.resume(pending) }
     }
 
-    /// Returns whether it may end because commands have only looked, and then accepts no login.
-    func endUse() -> Bool {
-        if self.use == .onlyLooks { self.use = .ended }
-        return self.use == .ended
+    /// Returns whether it may end, because this was the last look and nothing else was asked of it.
+    func endLook() -> Bool {
+        self.openLooks -= 1
+        guard self.use == .onlyLooks, self.openLooks == 0 else { return false }
+        self.use = .ended
+        return true
+    }
+
+    private func logIn(with variables: [String: String], onlyLooks: Bool) async throws {
+        guard self.use != .ended, !self.isEnding else {
+            throw ControlError("the supervisor of \(self.name) is ending")
+        }
+        if onlyLooks { self.openLooks += 1 } else { await self.beginChanges() }
+        // A command without an agent, such as a monitor's status, must not cut off an operation.
+        let isOperating = await self.faults.activeRecords.contains { $0.fault.operation != nil }
+        if !isOperating { SSHLogin.adopt(variables) }
     }
 
     private func resume(_ pending: PendingOperation) {
@@ -373,17 +386,11 @@ extension Supervisor {
         case .checkCatchUp(let name):
             try await ServiceAdmin(admin: self.admin).checkCatchUp(of: name)
         case .lostHosts(let hosts): try await self.noteLostHosts(hosts)
-        case .login(let variables):
-            guard self.use != .ended, !self.isEnding else {
-                throw ControlError("the supervisor of \(self.name) is ending")
-            }
-            await self.beginChanges()
-            // A command without an agent, such as a monitor's status, must not cut off an operation.
-            let isOperating = await self.faults.activeRecords.contains { $0.fault.operation != nil }
-            if !isOperating { SSHLogin.adopt(variables) }
+        case .login(let variables): try await self.logIn(with: variables, onlyLooks: false)
+        case .beginLook(let variables): try await self.logIn(with: variables, onlyLooks: true)
         case .resume:
             try await self.finishPendingOperation()
-        case .events, .down, .endIfUnused:
+        case .events, .down, .endLook:
             preconditionFailure("the connection answers \(request) itself")
         }
         return .done

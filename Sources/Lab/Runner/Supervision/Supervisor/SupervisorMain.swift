@@ -112,8 +112,8 @@ package struct SupervisorMain: Sendable {
                 for await event in supervisor.events.listen(buffering: 2 * Service.linesMax) {
                     try await answer(.event(event))
                 }
-            case .endIfUnused:
-                guard await supervisor.endUse() else {
+            case .endLook:
+                guard await supervisor.endLook() else {
                     return try await answer(.refused(sentence: "it is in use", exitCode: 3))
                 }
                 await Self.answer(.down(isOrderly: true), supervisor, end, answer)

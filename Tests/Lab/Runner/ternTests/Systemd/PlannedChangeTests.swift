@@ -28,7 +28,9 @@ import Testing
                 leave
                 state >before
 
+                tern status >/dev/null &
                 exits 0 status
+                wait $!
                 exits 0 up lab --dry-run
                 shows '1. start n3$'
                 exits 3 restart n1 --dry-run
