@@ -37,6 +37,11 @@ def perform(request: dict[str, Any]) -> dict[str, Any]:
     return answer
 
 
-for line in sys.stdin:
-    request = json.loads(line)
-    print(json.dumps({"id": request["id"], **perform(request)}), flush=True)
+def main() -> None:
+    for line in sys.stdin:
+        request = json.loads(line)
+        print(json.dumps({"id": request["id"], **perform(request)}), flush=True)
+
+
+if __name__ == "__main__":
+    main()

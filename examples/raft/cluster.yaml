@@ -13,6 +13,7 @@ system:
       role: client
       terms: true
       quorum: majority
+      maintenance: {caughtUp: [python3, caught_up.py], timeout: 20s}
       # It catches no error of its disk.
       exits:
         - {status: 1, when: [diskError, damagedFiles], panics: true}

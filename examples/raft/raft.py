@@ -1,4 +1,6 @@
 """Raft's elections and log replication. Messages may be lost, delayed or reordered."""
+import hashlib
+import json
 import random
 import time
 from typing import Any
@@ -8,7 +10,8 @@ from storage import Record, Storage
 
 PORT = 7000
 HEARTBEAT_SECONDS = 0.1
-ENTRIES_PER_MESSAGE = 50
+ENTRIES_PER_MESSAGE = 10
+ENTRIES_PER_DIGEST = 16
 
 Address = tuple[str, int]
 
@@ -25,6 +28,8 @@ class Raft:
         self.role = "follower"
         self.leader: str | None = None
         self.commit_index = 0
+        self.applied = hashlib.sha256()  # Of all the entries up to the commit index.
+        self.digest: Record = {}  # Its value at the last position that all members report.
         self.votes: dict[str, bool] = {}
         self.next_index: dict[str, int] = {}
         self.match_index: dict[str, int] = {}
@@ -55,7 +60,10 @@ class Raft:
 
     def on_message(self, message: Record) -> None:
         peer = message["from"]
-        if message["term"] < self.storage.term:
+        is_stale = message["term"] < self.storage.term
+        if self.bug == "stale-vote" and message["kind"] == "vote-reply":
+            is_stale = False
+        if is_stale:
             self.send(peer, "newer-term")
             return
         if message["term"] > self.storage.term:
@@ -74,9 +82,7 @@ class Raft:
     # Elections
 
     def reset_election_timer(self) -> None:
-        # Each member has its own range, so that votes rarely split and the experiments are repeatable.
-        rank = list(self.members).index(self.name)
-        self.election_deadline = time.monotonic() + 0.7 + 0.35 * rank + random.uniform(0, 0.1)
+        self.election_deadline = time.monotonic() + random.uniform(0.5, 1.0)
 
     def become_follower(self, leader: str | None) -> None:
         if self.role == "leader":
@@ -128,14 +134,18 @@ class Raft:
             self.become_follower(leader=peer)
         self.reset_election_timer()
         previous = message["previous_index"]
+        if self.bug == "unchecked-commit":
+            self.commit(min(message["commit_index"], self.storage.last_index))
         if not self.storage.has(previous, message["previous_term"]):
             retry_after = min(self.storage.last_index, max(0, previous - ENTRIES_PER_MESSAGE))
             self.send(peer, "append-reply", accepted=False, index=retry_after)
             return
         for entry in message["entries"]:
-            if self.storage.has(entry["index"], entry["term"]):
+            if self.storage.has(entry["index"], entry["term"]) and self.bug != "blind-truncate":
                 continue
             if entry["index"] <= self.storage.last_index:
+                if self.bug == "never-truncates":
+                    return
                 self.report(f"truncated entries {entry['index']} to {self.storage.last_index}, which conflict with "
                             f"those of {peer}; commit index is {self.commit_index}")
             self.storage.put(entry)
@@ -154,13 +164,16 @@ class Raft:
         stored = sorted([self.storage.last_index, *self.match_index.values()], reverse=True)
         index = stored[self.majority - 1]
         # An entry of an earlier term can still be replaced, even if a majority has it.
-        if self.storage.has(index, self.storage.term):
+        if self.storage.has(index, self.storage.term) or self.bug == "old-term-commit":
             self.commit(index)
 
     def commit(self, index: int) -> None:
         for entry in self.storage.log[self.commit_index + 1:index + 1]:
             self.commit_index = entry["index"]
             result = self.machine.apply(entry["command"])
+            self.applied.update(json.dumps(entry, sort_keys=True).encode())
+            if self.commit_index % ENTRIES_PER_DIGEST == 0:
+                self.digest = {"position": self.commit_index, "digest": self.applied.hexdigest()[:16]}
             client = self.waiting.pop(entry["index"], None)
             if client:
                 self.acknowledge(client, entry["command"], entry["index"], result)
@@ -169,7 +182,9 @@ class Raft:
 
     def on_request(self, client: Address, request: Record) -> None:
         if request["op"] == "role":
-            self.answer(client, request, outcome="ok", role=self.role, term=self.storage.term)
+            self.answer(client, request, outcome="ok", role=self.role, term=self.storage.term, **self.digest)
+        elif request["op"] == "commit-index":
+            self.answer(client, request, outcome="ok", index=self.commit_index)
         elif self.role != "leader":
             redirect = self.members[self.leader] if self.leader else None
             self.answer(client, request, outcome="fail", error="not the leader", redirect=redirect)

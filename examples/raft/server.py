@@ -11,7 +11,8 @@ import time
 from raft import HEARTBEAT_SECONDS, PORT, Raft
 from storage import Storage
 
-BUGS = ("local-reads", "early-ack", "no-log-check", "missing-sync", "unsaved-vote")
+BUGS = ("local-reads", "early-ack", "no-log-check", "missing-sync", "unsaved-vote", "unchecked-commit",
+        "blind-truncate", "never-truncates", "stale-vote", "old-term-commit")
 MESSAGES_PER_SYNC = 200
 
 

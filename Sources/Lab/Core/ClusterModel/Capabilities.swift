@@ -201,6 +201,9 @@ package final class Capabilities: Sendable {
         case .packetLoss where links != .netns:
             return
                 "packet loss needs \"links: netns\" in the cluster file, as in the shipped cluster netns"
+        case .reorderedPackets where links != .netns:
+            return
+                "reordering needs \"links: netns\" in the cluster file, as in the shipped cluster netns"
         case .peerLinks where cluster.profile?.hasPeers == false:
             return "the members of \(store) have no peer ports; cut them off from @clients instead"
         case .localLinks where cluster.filtersPackets, .ownProcesses where cluster.usesSystemd,

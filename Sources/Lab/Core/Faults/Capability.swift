@@ -1,6 +1,6 @@
 /// Something that a fault needs from the machine, the launcher, the links or the store.
 package enum Capability: Hashable, Sendable {
-    case blockedLinks, delayedLinks, packetLoss, localLinks, peerLinks
+    case blockedLinks, delayedLinks, packetLoss, reorderedPackets, localLinks, peerLinks
     case ownProcesses, syncCalls, fileCalls, clocks, clockCalls, breakpoints
     case ownUnits, ownCertificates, threeVoters, backupTimer
     /// The lab may change members or data; `mustBeScheduled` if a run has to know of it in advance.
@@ -20,7 +20,7 @@ package enum Capability: Hashable, Sendable {
         switch self {
         case .blockedLinks: "links: proxy, links: netns or several hosts"
         case .delayedLinks: "links: proxy or links: netns"
-        case .packetLoss: "links: netns"
+        case .packetLoss, .reorderedPackets: "links: netns"
         case .localLinks: "all members on this machine"
         case .peerLinks: "a store with peer ports"
         case .ownProcesses: "the launcher process"

@@ -140,7 +140,7 @@ struct FaultWords {
     mutating func pair() throws(FaultSyntaxError) -> ([Target], [Target]) {
         let one = try self.end()
         let other = try self.end()
-        guard one != other || one == [.any] else {
+        guard one != other || one == [.any] || one == [.all] else {
             throw self.error("\(one.words) has no link to itself")
         }
         return (one, other)

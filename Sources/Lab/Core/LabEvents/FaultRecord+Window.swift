@@ -60,6 +60,7 @@ extension FaultRecord {
         }
         switch self.outcome {
         case .effective: return nil
+        case _ where self.wasLeftOut: return nil
         case _ where self.isOperation:
             let reason = failed.map { ": \(self.clause(for: $0))" } ?? ""
             return "The operation \(self.title) failed\(reason)\(reason.hasSuffix(".") ? "" : ".")"

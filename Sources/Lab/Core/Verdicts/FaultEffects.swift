@@ -2,18 +2,33 @@ import Faults
 import Histories
 import LabEvents
 import TerminalText
+import Timelines
 
 /// What a verdict may claim about the faults of a run, by what their probes saw.
 struct FaultEffects {
     /// The most faults that the remarks name.
     private static let namesMax = 5
 
+    /// The faults, apart from those that were left out.
     private let records: [FaultRecord]
+    /// The number of optional steps that could not apply.
+    private let skipped: Int
 
-    init(_ records: [FaultRecord]) { self.records = records }
+    init(of course: RunCourse) {
+        let notes = course.history.events(of: NoteEvent.self)
+        self.records = course.faults.filter { !$0.wasLeftOut }
+        self.skipped =
+            notes.count { $0.event.skipped != nil } + course.faults.count(where: \.wasLeftOut)
+    }
 
-    /// A reason for doubt if the run injected faults and saw none of them act.
+    /// A reason for doubt if over three quarters of the steps were skipped, or no fault was seen to act.
     var doubt: Undecided? {
+        if self.skipped > 3 * self.records.count {
+            return Undecided(
+                .faultNotInjected,
+                "Too few faults were injected, because \(self.skippedShare) skipped."
+            )
+        }
         guard let first = self.records.first, self.records.allSatisfy(\.isUnverified) else {
             return nil
         }
@@ -22,6 +37,11 @@ struct FaultEffects {
             ? "The fault \(first.title) was not seen to take effect."
             : "None of the \(Figures.count(self.records.count)) faults was seen to take effect."
         return Undecided(.faultNotVerified, self.remarkOnOnlyStep ?? sentence)
+    }
+
+    private var skippedShare: String {
+        let steps = Figures.quantity(self.skipped + self.records.count, "step")
+        return "\(Figures.count(self.skipped)) of \(steps) \(self.skipped == 1 ? "was" : "were")"
     }
 
     /// Why the only step of a run had no effect; nil unless it was skipped.
@@ -68,6 +88,7 @@ struct FaultEffects {
         let omitted = all.count - Self.namesMax
         return all.prefix(Self.namesMax)
             + (omitted > 0 ? ["The report's probes show \(omitted) more of these."] : [])
+            + (self.skipped > 0 && self.doubt == nil ? ["\(self.skippedShare) skipped."] : [])
     }
 
     private static func remark(on fault: FaultRecord) -> String? {

@@ -40,7 +40,7 @@ extension Judgement {
             return "Next: choose a step or a target that changes the cluster."
         }
         // An interruption also keeps the lab from probing a fault.
-        let lacksEffect = !self.course.isUnfinished && FaultEffects(self.course.faults).doubt != nil
+        let lacksEffect = !self.course.isUnfinished && FaultEffects(of: self.course).doubt != nil
         if self.firstFailedStep != nil || lacksEffect {
             return
                 "Next: read the fault's probes in the report. If they blame this machine, run tern doctor."

@@ -55,7 +55,7 @@ extension Judgement {
             count == 0
             ? "no violation was found \(extent)."
             : "\(count) of \(Figures.quantity(count, "expectation")) met \(extent)."
-        let effects = FaultEffects(self.course.faults)
+        let effects = FaultEffects(of: self.course)
         let completed = effects.operationSummary ?? ""
         let withoutSteps = self.course.availability?.summary ?? "No fault was injected."
         let faults = effects.summary ?? (completed.isEmpty ? withoutSteps : "")

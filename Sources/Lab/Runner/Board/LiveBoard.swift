@@ -73,8 +73,7 @@ actor LiveBoard: BoardSource {
         defer { logs.cancel() }
         do {
             for try await event in events {
-                if case .claim = event { continue }
-                if case .failedPolls = event { continue }
+                if event.isFromPoll { continue }
                 if case .service(let line) = event, line.kind == .status { continue }
                 self.journal.take(event, now: MonotonicClock.now())
                 self.log.append(event.sentence, of: "")

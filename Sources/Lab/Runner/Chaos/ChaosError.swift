@@ -1,4 +1,5 @@
 import Basics
+import Faults
 
 /// A fault, or the links it needs, could not be set up: the lab failed, not the system under test.
 package struct ChaosError: ExitCoded, Hashable {
@@ -25,6 +26,20 @@ package struct ChaosError: ExitCoded, Hashable {
     package var exitCode: Int32 { self.code == .unusable ? 64 : 3 }
 
     package var description: String { "\(self.operation): \(self.message)" }
+}
+
+/// An optional fault cannot apply now, and nothing was done.
+package struct FaultSkipped: Error {
+    package let reason: String
+
+    /// Nil if the error is a failure of the lab.
+    init?(after error: any Error) {
+        guard
+            error is FaultNotReady || error is UnfitFault
+                || (error as? ChaosError)?.code == .unusable
+        else { return nil }
+        self.reason = "\(error)"
+    }
 }
 
 /// A fault is not possible in the cluster's present state.

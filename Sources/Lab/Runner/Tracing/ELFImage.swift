@@ -1,7 +1,7 @@
 import Foundation
 import Platform
 
-/// The sections and dynamic symbols of a 64-bit little-endian ELF file (elf(5)).
+/// The sections and symbols of a 64-bit little-endian ELF file (elf(5)).
 struct ELFImage {
     struct Section {
         var address: Int
@@ -78,6 +78,25 @@ struct ELFImage {
                 bytes: offset..<offset + self.number(at: header + 32)
             )
         }
+    }
+
+    /// The functions that the file defines, from the table that stripping removes.
+    func functions() throws -> [ProgramFunction] {
+        guard let symbols = try self.sections(endingIn: ".symtab").first?.bytes,
+            let names = try self.sections(endingIn: ".strtab").first?.bytes.lowerBound
+        else { return [] }
+        let functionType = 2
+        return try stride(from: symbols.lowerBound, to: symbols.upperBound, by: Self.symbolBytes)
+            .filter {
+                try self.number(at: $0 + 4, bytes: 1) & 0xf == functionType
+                    && self.number(at: $0 + 6, bytes: 2) != 0
+            }
+            .map {
+                try ProgramFunction(
+                    name: self.string(at: names + self.number(at: $0, bytes: 4)),
+                    address: self.number(at: $0 + 8)
+                )
+            }
     }
 
     func address(ofSymbol name: String) throws -> Int? {

@@ -12,23 +12,15 @@ import Platform
 ///
 /// Until Go 1.17 the index has 8-byte fields with absolute entries. Later ones have 4 bytes, and entries
 /// count from the start of Go's code.
-package struct GoFunctions: Sendable {
-    package struct Function: Sendable {
-        package let name: String
-        package let address: Int
-    }
-
+package struct GoFunctions: FunctionTable {
     private static let magics = [0xFFFF_FFFA, 0xFFFF_FFF0, 0xFFFF_FFF1]
 
     /// The functions by the part of their name after the last dot.
-    private var functions: [String: [Function]] = [:]
+    private var functions: [String: [ProgramFunction]] = [:]
 
     /// Nil unless the program was built with Go 1.16 or newer.
     package init?(of process: TracedProcess) throws {
-        let file = process.path("exe")
-        try self.init(file: file) {
-            try process.mapping(named: Files.destination(ofLink: file)).lowerBound
-        }
+        try self.init(file: process.path("exe"), loadAddress: process.loadAddress)
     }
 
     /// The functions of an executable; `loadAddress` is needed if it is position-independent.
@@ -56,7 +48,7 @@ package struct GoFunctions: Sendable {
             )
             let address = try base + image.number(at: row, bytes: width)
             self.functions[Self.key(name), default: []].append(
-                Function(name: name, address: address)
+                ProgramFunction(name: name, address: address)
             )
         }
     }
@@ -103,7 +95,7 @@ package struct GoFunctions: Sendable {
     }
 
     /// The functions whose names end with these components; `WAL.Save` also matches `(*WAL).Save`.
-    package func matching(_ suffix: String) -> [Function] {
+    package func matching(_ suffix: String) -> [ProgramFunction] {
         func matches(_ name: String) -> Bool {
             name == suffix || name.hasSuffix(".\(suffix)") || name.hasSuffix("/\(suffix)")
         }

@@ -198,7 +198,7 @@ extension World {
             case .limit(let rate):
                 // A message of a few hundred bytes at that rate.
                 effect.delays.append((from, to, 300_000_000_000 / Int64(max(1, rate)), 0))
-            case .lose: preconditionFailure("packet loss is not among the simulated kinds")
+            case .lose, .reorder: preconditionFailure("\(kind) is not among the simulated kinds")
             case .reset:
                 effect.struck += [from, to]
                 self.close(from, to)

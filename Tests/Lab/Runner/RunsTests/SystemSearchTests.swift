@@ -25,14 +25,15 @@ import Verdicts
     private func draws(
         promises: String = "",
         service: String = "",
-        damagesDisks: Bool = false
+        damagesDisks: Bool = false,
+        seeds: UInt64 = 20
     ) throws -> [Experiment] {
         let shell = try Shell()
         let file = self.file(promises: promises, service: service)
         try shell.write(file, to: "system.yaml")
         var space = try SearchSpace(cluster: shell.path("system.yaml"), store: nil)
         space.damagesDisks = damagesDisks
-        return try (UInt64(1)...20).map {
+        return try (UInt64(1)...seeds).map {
             try Experiment.load(space.writeExperiment(seed: $0, to: shell.path("try.yaml")))
         }
     }
@@ -40,7 +41,8 @@ import Verdicts
     @Test func `draws follow the promises and the commands of the file`() throws {
         let draws = try self.draws(
             promises: "linearizable: false, failoverTime: 40s",
-            service: "role: [cat], maintenance: {moveLeader: [cat]}"
+            service: "role: [cat], maintenance: {moveLeader: [cat]}",
+            seeds: 60
         )
         #expect(draws.allSatisfy { !$0.expectations.linearizable && $0.flags.isEmpty })
         let steps = draws.flatMap(\.steps)
@@ -48,6 +50,28 @@ import Verdicts
         #expect(isolations.contains(43_000_000_000))
         #expect(steps.contains { "\($0.fault)" == "power-loss @all" })
         #expect(Set(steps.map(\.fault.kind)).intersection(FaultKind.operations) == [.moveLeader])
+    }
+
+    @Test func `most draws are dense, and the others have a few long faults`() throws {
+        let counts = try self.draws(promises: "failoverTime: 3s", service: "role: [cat]")
+            .map(\.steps.count)
+        #expect(counts.count { $0 >= 12 } >= 12 && counts.contains { $0 <= 3 }, "\(counts)")
+    }
+
+    @Test func `a search keeps the nemesis of its experiment`() throws {
+        let shell = try Shell(
+            experiment: "nemesis: {weights: {pause: 1}, duration: 700ms..700ms}",
+            cluster: "./system.yaml"
+        )
+        try shell.write(self.file(promises: "", service: ""), to: "system.yaml")
+        let space = try SearchSpace(schedulesOf: .init(argument: shell.path("try.yaml")))
+        let draws = try (UInt64(1)...3).map {
+            try Experiment.load(space.writeExperiment(seed: $0, to: shell.path("drawn.yaml"))).steps
+        }
+        #expect(Set(draws).count == 3)
+        #expect(
+            draws.joined().allSatisfy { $0.fault.kind == .pause && $0.duration ?? 0 <= 700_000_000 }
+        )
     }
 
     @Test func `twenty seeds draw every kind of partition`() throws {

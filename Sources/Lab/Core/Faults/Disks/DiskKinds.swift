@@ -25,7 +25,7 @@ extension FaultKind {
         return Fault(.slowDisk, DiskFault(.slow(latency: latency), try words.targets(), file: file))
     } draw: { drawing in
         let hangs = drawing.random.chance(0.25)
-        let latency = hangs ? nil : Int64(drawing.measure) * 5_000_000
+        let latency = hangs ? nil : drawing.latency(usually: Int64(drawing.measure) * 5_000_000)
         return Fault(.slowDisk, DiskFault(.slow(latency: latency), [drawing.victim]))
     }
 

@@ -11,8 +11,12 @@ public enum LinkEffect: Hashable, Sendable {
     case reset
     /// Each packet is dropped with this probability, in thousandths.
     case lose(permille: Int)
+    /// Some datagrams and connections wait for up to so many nanoseconds, while others overtake them.
+    case reorder(latency: Int64, duplicates: Bool)
 
     public var blocks: Bool { self == .hold || self == .swallow }
+
+    public var reorders: Bool { if case .reorder = self { true } else { false } }
 }
 
 /// A fault that blocks, delays or resets the traffic on links.
@@ -53,11 +57,15 @@ public struct LinkFault: FaultClass, Hashable {
         let links: Capability =
             switch self.effect {
             case .hold, .swallow, .reset: .blockedLinks
-            case .delay, .limit: .delayedLinks
+            case .delay, .limit, .reorder: .delayedLinks
             case .lose: .packetLoss
             }
-        let hasClients = self.targets.contains(.clients) || self.namedMembers != self.targets.names
-        return hasClients ? [links] : [links, .peerLinks]
+        return (self.effect.reorders ? [.reorderedPackets] : []) + [links]
+            + (self.hasClients ? [] : [.peerLinks])
+    }
+
+    var hasClients: Bool {
+        self.targets.contains(.clients) || self.namedMembers != self.targets.names
     }
 
     var suitsServices: Bool {
@@ -105,8 +113,12 @@ public struct LinkFault: FaultClass, Hashable {
     }
 
     /// Only faults between two different pairs are known not to share a link.
+    ///
+    /// Reordering is meant to go on during the other faults of a link.
     func conflicts(with other: any FaultClass) -> Bool {
-        guard let other = other as? LinkFault else { return false }
+        guard let other = other as? LinkFault, self.effect.reorders == other.effect.reorders else {
+            return false
+        }
         guard case .between = self.topology, case .between = other.topology else { return true }
         return Set(self.targets) == Set(other.targets)
     }
@@ -130,6 +142,8 @@ extension LinkEffect {
         case .hold, .swallow, .reset: []
         case .delay(let latency, let jitter):
             [SpanText.print(latency) + (jitter > 0 ? "±\(SpanText.print(jitter))" : "")]
+        case .reorder(let latency, let duplicates):
+            [SpanText.print(latency), "--reorder"] + (duplicates ? ["--duplicate"] : [])
         case .limit(let rate): [Rate.print(rate)]
         case .lose(let permille):
             ["\(permille / 10)\(permille % 10 == 0 ? "" : ".\(permille % 10)")%"]

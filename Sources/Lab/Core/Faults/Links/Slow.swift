@@ -12,6 +12,12 @@ extension Fault {
         )
         return Fault(.slow, LinkFault(delay, .between([one], [other], oneWay: false)))
     }
+
+    /// Holds messages between all members for up to so many nanoseconds.
+    package static func reorder(upTo latency: Int64, duplicates: Bool) -> Fault {
+        let effect = LinkEffect.reorder(latency: latency, duplicates: duplicates)
+        return Fault(.slow, LinkFault(effect, .between([.all], [.all], oneWay: false)))
+    }
 }
 
 extension FaultKind {
@@ -21,22 +27,43 @@ extension FaultKind {
             "LATENCY[±JITTER]",
             "a one-way latency such as 80ms, which adds twice as much to a round trip"
         ),
+        options: [
+            FaultOption(
+                name: "reorder",
+                help: "Hold only some datagrams and connections, so that others overtake them."
+            ),
+            FaultOption(
+                name: "duplicate",
+                help: "With --reorder, deliver some datagrams between members twice."
+            ),
+        ],
         buttons: [.link("Delay", "$1 $2 latency=200ms")],
         example: "n1 n2 80ms+-20ms --for 30s",
         summary: "Add latency between members or clients, in both directions.",
         details:
             "The latency applies to each direction and may include jitter: 80ms,"
-            + " 80ms±20ms or 80ms+-20ms."
+            + " 80ms±20ms or 80ms+-20ms. With --reorder it is the longest hold, and the cluster needs links: netns."
     ) { words throws(FaultSyntaxError) in
+        let (reorders, duplicates) = (words.flag("--reorder"), words.flag("--duplicate"))
         let (one, other) = try words.pair()
-        return Fault(.slow, LinkFault(try words.latency(), .between(one, other, oneWay: false)))
+        let links = Topology.between(one, other, oneWay: false)
+        let delay = LinkFault(try words.latency(), links)
+        if duplicates, !reorders { throw words.error("--duplicate needs --reorder") }
+        // A request that takes effect twice would look like a bug of the system.
+        if duplicates, delay.hasClients { throw words.error("--duplicate is only for members") }
+        guard reorders else { return Fault(.slow, delay) }
+        guard case .delay(let latency, jitter: 0) = delay.effect else {
+            throw words.error("--reorder draws each hold, and takes no jitter")
+        }
+        return Fault(.slow, LinkFault(.reorder(latency: latency, duplicates: duplicates), links))
     } draw: { drawing in
-        drawing.pair.map { one, other in
+        let milliseconds = drawing.latency(usually: Int64(drawing.measure) * 1_000_000) / 1_000_000
+        return drawing.pair.map { one, other in
             .slow(
                 one,
                 other,
-                latencyMilliseconds: Double(drawing.measure),
-                jitterMilliseconds: drawing.flip ? Double(drawing.measure / 2) : 0
+                latencyMilliseconds: Double(milliseconds),
+                jitterMilliseconds: drawing.flip ? Double(milliseconds / 2) : 0
             )
         }
     }

@@ -17,7 +17,10 @@ public struct PlannedService: Codable, Hashable, Sendable {
 
     /// The sample of a kind without the arguments that only etcd takes.
     package func sample(of kind: FaultKind) -> Fault? {
-        guard let sample = kind.sample, let operation = sample.operation else { return kind.sample }
+        guard let sample = kind.sample else { return nil }
+        guard let operation = sample.operation else {
+            return sample.crashPoint == nil ? sample : sample.at(.anySync)
+        }
         return switch operation {
         case .add: sample.with(.add(name: nil, isLearner: false))
         case .upgrade: sample.with(.upgrade([.all], store: nil, binary: nil))

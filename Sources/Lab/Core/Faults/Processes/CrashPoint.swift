@@ -6,10 +6,13 @@ public enum CrashPoint: Hashable, Sendable {
 
     /// The `count`-th call on a file whose name matches a glob pattern.
     case file(FileCall, pattern: String, count: Int = 1)
-    /// The `count`-th call of the Go function whose name ends like this.
+    /// The `count`-th call of the function whose name ends like this.
     case function(String, count: Int = 1)
     /// A point of a shipped list, chosen by the fault's seed.
     case group(CrashPointGroup)
+
+    /// The point of a delay on a system, of whose files and functions the lab knows nothing.
+    package static let anySync = CrashPoint.file(.sync, pattern: "*")
 
     private static let counts = 1...100_000
 
@@ -34,19 +37,20 @@ public enum CrashPoint: Hashable, Sendable {
             self = .file(call, pattern: parts.count == 2 ? parts[1] : "*", count: count)
         } else if parts.count == 1, parts[0].contains(".") {
             self = .function(parts[0], count: count)
+        } else if parts.count == 2, parts[0].lowercased() == "call" {
+            self = .function(parts[1], count: count)
         } else {
             throw error(
-                "give write:FILE, sync:FILE, rename:FILE, a Go function such as wal.WAL.Save, or a"
-                    + " group such as @wal"
+                "give write:FILE, sync:FILE, rename:FILE, call:FUNCTION, a Go function such as"
+                    + " wal.WAL.Save, or a group such as @wal"
             )
         }
     }
 
     var requirements: [Capability] {
         switch self {
-        case .function: [.etcdAPI, .ownProcesses, .breakpoints]
-        case .file(let call, _, _):
-            [.etcdAPI, .ownProcesses, call == .sync ? .syncCalls : .fileCalls]
+        case .function: [.ownProcesses, .breakpoints]
+        case .file(let call, _, _): [.ownProcesses, call == .sync ? .syncCalls : .fileCalls]
         case .group: [.etcdAPI, .ownProcesses, .store(.etcdFiles)]
         }
     }
@@ -70,7 +74,8 @@ extension CrashPoint: CustomStringConvertible {
         return switch self {
         case .file(let call, "*", let count): counted(call.rawValue, count)
         case .file(let call, let pattern, let count): counted("\(call.rawValue):\(pattern)", count)
-        case .function(let name, let count): counted(name, count)
+        case .function(let name, let count):
+            counted(name.contains(".") && !name.contains(":") ? name : "call:\(name)", count)
         case .group(let group): "@\(group.rawValue)"
         }
     }

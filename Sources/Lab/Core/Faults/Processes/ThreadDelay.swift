@@ -76,12 +76,13 @@ extension FaultKind {
         }
         return Fault(.delay, ThreadDelay(targets: [target], latency: latency, point: point))
     } draw: { drawing in
-        Fault(
+        let usual = Int64(drawing.measure) * (drawing.flip ? 10_000_000 : 1_000_000)
+        return Fault(
             .delay,
             ThreadDelay(
                 targets: [drawing.victim],
-                latency: Int64(drawing.measure) * (drawing.flip ? 10_000_000 : 1_000_000),
-                point: .group(.apply)
+                latency: drawing.latency(usually: usual),
+                point: drawing.isOnService ? .anySync : .group(.apply)
             )
         )
     }

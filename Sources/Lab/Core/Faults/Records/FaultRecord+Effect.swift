@@ -35,6 +35,17 @@ extension FaultRecord {
         return wasIneffective || self.wasSkipped || self.didNothing
     }
 
+    /// Whether it is optional, and found no connection, file call or crash point to act on.
+    ///
+    /// It then counts like a step that was skipped. Any other fault without effect shows a failure of the lab.
+    package var wasLeftOut: Bool {
+        let awaitsActivity =
+            self.fault.link?.effect == .reset || self.missedItsPoint
+            || self.fault.disk != nil && !self.fault.keepsDown
+        return self.isOptional == true && self.outcome == .ineffective && awaitsActivity
+            && self.probes.allSatisfy { $0.passed || $0.phase == .during } && self.wasIdle
+    }
+
     /// Whether one of these, other than an operation, was active at its start.
     package func beganUnderFault(among records: [FaultRecord]) -> Bool {
         records.contains {

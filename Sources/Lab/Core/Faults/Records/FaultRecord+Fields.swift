@@ -31,6 +31,7 @@ extension FaultRecord {
         if case .compact(let revision) = self.fault.operation {
             fields.append(("compacts", revision.map { "\($0)" } ?? "current"))
         }
+        if self.isOptional == true { fields.append(("optional", "yes")) }
         fields.append(("outcome", self.outcome.rawValue))
         for probe in self.probes {
             let passed = probe.passed ? "passed" : "failed"
@@ -75,6 +76,7 @@ extension FaultRecord {
             outcome: value("outcome").flatMap { Outcome(rawValue: $0) } ?? .effective
         )
         self.revertedAt = Self.time(value("reverted"))
+        self.isOptional = value("optional") == "yes" ? true : nil
     }
 
     /// A time within decades of the run's start: whoever judges the run adds to it and subtracts from it.

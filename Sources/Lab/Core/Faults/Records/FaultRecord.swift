@@ -109,6 +109,8 @@ public struct FaultRecord: Codable, Hashable, Sendable {
     public var outcome: Outcome
     /// The seed of its random choices; nil in a record from a history.
     public var seed: UInt64?
+    /// True if its step is optional; otherwise nil.
+    public var isOptional: Bool?
 
     public init(
         id: Int,

@@ -9,7 +9,7 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
     public var fault: Fault
     /// How long it lasts, in nanoseconds; nil until everything is healed at the end of the run.
     public var duration: Int64?
-    /// Whether it is left out when it is meant for a leader and nobody leads in its time.
+    /// Whether it is skipped if it cannot apply, as when nobody leads or its member is down.
     public var isOptional: Bool
     /// The seed of its random targets, such as `@any`; nil until the run is planned.
     public var seed: UInt64?

@@ -74,6 +74,11 @@ extension CheckName {
         "Equal data",
         "All members ended with the same data"
     )
+    package static let digests = Self(
+        "digests",
+        "Equal digests",
+        "The members had the same digest at each position that several reported"
+    )
     package static let progress = Self("progress", "Progress") { _, scope in
         // A system's client may reach another member than its own.
         "The \(scope.isOfSystem ? "service" : "cluster") worked again after the faults"

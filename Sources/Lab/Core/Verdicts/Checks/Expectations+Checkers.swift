@@ -39,6 +39,8 @@ extension Expectations {
         for limit in self.limits(in: course) { checkers.append(limit) }
         checkers.append(self.failedRequests)
         if self.agreement { checkers.append(AgreementChecker()) }
+        let digests = DigestComparison(of: course.history)
+        if !digests.reporters.isEmpty { checkers.append(DigestChecker(comparison: digests)) }
         if self.progress { checkers.append(ProgressChecker()) }
         var results = checkers.compactMap(\.self).map { checker in
             guard let feature = checker.feature, course.history.storeLacks(feature.rawValue) else {

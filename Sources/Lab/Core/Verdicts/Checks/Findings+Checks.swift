@@ -59,7 +59,7 @@ extension Findings {
 extension RunCourse {
     /// The checks of the lab itself: its delays, its faults and its record.
     fileprivate var ownChecks: [CheckResult] {
-        let effects = FaultEffects(self.faults)
+        let effects = FaultEffects(of: self)
         let pauses = PauseReview(of: self)
         return self.probeChecks + [
             CheckResult(.runFinished, doubts: [self.isUnfinished ? .unfinished : nil]),
@@ -99,7 +99,13 @@ extension RunCourse {
                 doubts: [startLimits.doubt],
                 remarks: startLimits.remarks
             ),
-            CheckResult(.membersAgree, violations: [AgreementChecker.difference(in: self)]),
+            CheckResult(
+                .membersAgree,
+                violations: [
+                    AgreementChecker.difference(in: self),
+                    DigestComparison(of: self.history).violation(in: self.history),
+                ]
+            ),
         ]
     }
 

@@ -45,7 +45,7 @@ package struct TimeSample: Sendable {
     }
 
     /// Whether it is an outage, or an election that was timed to its end.
-    var isWhole: Bool { !self.lacksElection && !self.isCutShort }
+    package var isWhole: Bool { !self.lacksElection && !self.isCutShort }
     /// Whether it lacks an election, and no part of it is certain to count.
     package var isInDoubt: Bool {
         self.lacksElection && self.bounds.least == 0 && self.bounds.most != 0

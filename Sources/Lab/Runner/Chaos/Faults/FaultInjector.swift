@@ -127,6 +127,7 @@ package actor FaultInjector {
     ///   - since: The start of the fault, if the caller has already done a part of it.
     ///   - holder: The instance that `@holder` stands for.
     ///   - origin: Why it is injected.
+    ///   - isOptional: Whether a fault that cannot apply throws `FaultSkipped`.
     /// - Returns: The record, complete for instant faults and those that run to completion, else without its end.
     /// - Throws: `ChaosError` or a launcher's error when the fault makes no sense for this cluster
     ///   or could not be done; only what cannot be undone stays on record.
@@ -138,15 +139,21 @@ package actor FaultInjector {
         patience: Duration = .zero,
         since: Int64? = nil,
         holder: String? = nil,
-        origin: FaultOrigin = .request
+        origin: FaultOrigin = .request,
+        isOptional: Bool = false
     ) async throws -> FaultRecord {
-        let (driver, action, requested) = try await self.prepare(
-            fault,
-            seed: seed,
-            patience: patience,
-            holder: holder,
-            origin: origin
-        )
+        let (driver, action, requested): (any FaultDriver, FaultAction, Int64)
+        do {
+            (driver, action, requested) = try await self.prepare(
+                fault,
+                seed: seed,
+                patience: patience,
+                holder: holder,
+                origin: origin
+            )
+        } catch  where isOptional {
+            throw FaultSkipped(after: error) ?? error
+        }
         self.lastID += 1
         var record = FaultRecord(
             id: self.lastID,
@@ -155,6 +162,7 @@ package actor FaultInjector {
             requestedStart: since ?? requested
         )
         record.seed = seed
+        record.isOptional = isOptional ? true : nil
         self.active.append(
             ActiveFault(
                 record: record,

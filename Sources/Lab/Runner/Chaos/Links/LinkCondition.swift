@@ -22,6 +22,9 @@ package struct LinkCondition: Hashable, Sendable {
     package var jitter: Int64
     /// The most bytes that pass in a second; nil for no limit.
     package var bytesPerSecond: Int?
+    /// The longest time for which single messages are held, in nanoseconds; only the relay can do that.
+    package var holdMax: Int64 = 0
+    package var duplicates = false
 
     package init(
         blockage: Blockage = .none,
@@ -44,6 +47,9 @@ package struct LinkCondition: Hashable, Sendable {
         case .swallow: self.init(blockage: .blackhole)
         case .delay(let latency, let jitter): self.init(latency: latency, jitter: jitter)
         case .limit(let rate): self.init(bytesPerSecond: max(1, rate))
+        case .reorder(let latency, let duplicates):
+            self.init()
+            (self.holdMax, self.duplicates) = (latency, duplicates)
         case .reset: self.init()
         case .lose: preconditionFailure("a proxy cannot drop packets")
         }
@@ -54,7 +60,9 @@ package struct LinkCondition: Hashable, Sendable {
     /// Whether every byte passes at once.
     package var isOpen: Bool { self == .open }
 
-    var delays: Bool { self.latency > 0 || self.jitter > 0 || self.bytesPerSecond != nil }
+    var delays: Bool {
+        self.latency > 0 || self.jitter > 0 || self.bytesPerSecond != nil || self.holdMax > 0
+    }
 
     /// The latency for a draw of the jitter, from -1 to 1.
     func delay(jitter: Double) -> Int64 {
@@ -69,12 +77,15 @@ package struct LinkCondition: Hashable, Sendable {
 
     /// Both at once: of each aspect the stricter one, so that healing one fault leaves the other.
     package func combined(with other: LinkCondition) -> LinkCondition {
-        LinkCondition(
+        var both = LinkCondition(
             blockage: max(self.blockage, other.blockage),
             latency: max(self.latency, other.latency),
             jitter: max(self.jitter, other.jitter),
             bytesPerSecond: [self.bytesPerSecond, other.bytesPerSecond].compactMap { $0 }.min()
         )
+        both.holdMax = max(self.holdMax, other.holdMax)
+        both.duplicates = self.duplicates || other.duplicates
+        return both
     }
 }
 

@@ -62,6 +62,9 @@ final class LinkState {
         Double(self.random.next() >> 11) * 0x1p-52 - 1
     }
 
+    /// A stream of its own for another user of this link.
+    func splitRandom() -> SeededRandom { self.random.split() }
+
     /// How many bytes may be promised to the throttle at a time.
     ///
     /// Slices of 10 ms keep a slow link smooth and let connections take turns.

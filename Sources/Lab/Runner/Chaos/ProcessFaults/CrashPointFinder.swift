@@ -20,7 +20,7 @@ struct CrashPointFinder: Sendable {
     private let member: String
     private let process: TracedProcess
     private let disk: MemberDisk?
-    private let functions: GoFunctions?
+    private let functions: (any FunctionTable)?
 
     /// The candidates of a point that work on a member; at least one.
     ///
@@ -51,10 +51,10 @@ struct CrashPointFinder: Sendable {
     }
 
     /// Reading the table takes up to seconds, in which a thread of the shared pool would serve no task.
-    private static func functions(of process: TracedProcess) async throws -> GoFunctions? {
+    private static func functions(of process: TracedProcess) async throws -> (any FunctionTable)? {
         try await withCheckedThrowingContinuation { continuation in
             DetachedThread.start {
-                continuation.resume(with: Result { try GoFunctions(of: process) })
+                continuation.resume(with: Result { try process.functions() })
             }
         }
     }
@@ -64,8 +64,10 @@ struct CrashPointFinder: Sendable {
         case .function(let name, let count):
             let address = try self.address(of: name)
             // A kill or a pause stops the process soon anyway.
-            let yields = self.fault.has(.actsOnlyAtPoint) && self.process.isPreemptible(at: address)
-            return Found(point: point, blocksRuntime: !yields) { [process] in
+            let isGo = self.functions is GoFunctions
+            let yields =
+                isGo && self.fault.has(.actsOnlyAtPoint) && self.process.isPreemptible(at: address)
+            return Found(point: point, blocksRuntime: isGo && !yields) { [process] in
                 Breakpoint(in: process, at: address, count: count, yields: yields)
             }
         case .file(let call, let pattern, let count):
@@ -83,7 +85,7 @@ struct CrashPointFinder: Sendable {
         if let obstacle = TracedProcess.breakpointObstacle { throw self.refusal(obstacle) }
         guard let matches = self.functions?.matching(name) else {
             throw self.refusal(
-                "the program of \(self.member) has no function table of Go 1.16 or newer; use a file call such as sync:*.wal"
+                "the program of \(self.member) has neither symbols nor a function table of Go 1.16 or newer; use a file call such as sync:*.wal"
             )
         }
         guard let match = matches.first else {

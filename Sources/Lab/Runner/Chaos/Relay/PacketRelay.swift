@@ -5,7 +5,7 @@ import LabPlatform
 import Launchers
 import Platform
 
-/// Delays and throttles the packets between network namespaces, by the fabric's rules.
+/// Delays, throttles and reorders the packets between network namespaces, by the fabric's rules.
 ///
 /// Only the links with a fault or a condition between zones are redirected here. The interfaces and
 /// the socket are created for the first of them.
@@ -13,11 +13,23 @@ import Platform
 final class PacketRelay: SocketUser {
     private final class Lane {
         let state: LinkState
+        /// Packets pass the shuffler first, and then the queue.
+        var shuffler: PacketShuffler
         var queue = PacketQueue()
         var wake: Appointments.Appointment?
         var receivedPackets = 0
 
-        init(_ state: LinkState) { self.state = state }
+        @SocketActor
+        init(_ state: LinkState) {
+            self.state = state
+            self.shuffler = PacketShuffler(random: state.splitRandom())
+        }
+
+        @SocketActor
+        func followCondition(at now: Int64) {
+            self.shuffler.change(to: self.state.condition, at: now)
+            self.queue.change(to: self.state.condition, at: now)
+        }
     }
 
     /// Leaves the thread to timers and other sockets during a flood.
@@ -50,7 +62,7 @@ final class PacketRelay: SocketUser {
     /// A healed link sends its waiting packets before it returns to the kernel's path.
     func update() async throws {
         for lane in self.lanes.values {
-            lane.queue.change(to: lane.state.condition, at: MonotonicClock.now())
+            lane.followCondition(at: MonotonicClock.now())
             self.deliver(lane)
         }
         let update = Task { [previous = self.lastUpdate] in
@@ -130,15 +142,21 @@ final class PacketRelay: SocketUser {
             lastLane = lane
             self.noteWait(wait, on: lane)
             lane.receivedPackets += 1
-            let jitter = lane.state.condition.jitter > 0 ? lane.state.drawJitter() : 0
-            let hadRoom = lane.queue.append(frame, at: MonotonicClock.now() - wait, jitter: jitter)
-            if !hadRoom { self.noteLoss(on: lane) }
+            let arrival = MonotonicClock.now() - wait
+            for _ in 0..<lane.shuffler.admit(frame, at: arrival) {
+                self.enqueue(frame, on: lane, at: arrival)
+            }
             self.deliver(lane)
         }
         // The kernel does not name the links of the dropped frames.
         guard let lastLane, let socket = self.socket else { return }
         if socket.takeOverflow() { self.noteLoss(on: lastLane) }
         self.scheduleDropCheck(for: lastLane)
+    }
+
+    private func enqueue(_ frame: RelayedFrame, on lane: Lane, at arrival: Int64) {
+        let jitter = lane.state.condition.jitter > 0 ? lane.state.drawJitter() : 0
+        if !lane.queue.append(frame, at: arrival, jitter: jitter) { self.noteLoss(on: lane) }
     }
 
     private func scheduleDropCheck(for lane: Lane) {
@@ -173,7 +191,7 @@ final class PacketRelay: SocketUser {
             let target = self.end(at: Array(bytes[4...]))
         else { return nil }
         let lane = Lane(self.fabric.state(of: Link(from: source, to: target)))
-        lane.queue.change(to: lane.state.condition, at: 0)
+        lane.followCondition(at: 0)
         self.lanes[addresses] = lane
         return lane
     }
@@ -187,11 +205,14 @@ final class PacketRelay: SocketUser {
     /// Sends the packets that are due, and sets a timer for the next.
     private func deliver(_ lane: Lane) {
         guard let socket = self.socket else { return }
+        while let frame = lane.shuffler.take(at: MonotonicClock.now()) {
+            self.enqueue(frame, on: lane, at: MonotonicClock.now())
+        }
         while let (frame, lateness) = lane.queue.take(at: MonotonicClock.now()) {
             self.noteWait(lateness, on: lane)
             if !socket.send(frame.bytes) { self.noteLoss(on: lane) }
         }
-        let due = lane.queue.nextDue
+        let due = [lane.shuffler.nextDue, lane.queue.nextDue].compactMap(\.self).min()
         guard due != lane.wake?.time else { return }
         if let wake = lane.wake { Appointments.shared.cancel(wake) }
         lane.wake = nil

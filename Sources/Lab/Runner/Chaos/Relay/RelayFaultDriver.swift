@@ -3,7 +3,7 @@ package import Faults
 import Launchers
 import Platform
 
-/// Delays or throttles links between network namespaces, through the fabric's relay.
+/// Delays, throttles or reorders links between network namespaces, through the fabric's relay.
 ///
 /// Its probes need no answer from a member, so they work for any system and during process faults.
 package actor RelayFaultDriver: LinkDriver {
@@ -22,7 +22,7 @@ package actor RelayFaultDriver: LinkDriver {
     /// The transit times before the fault.
     private var baseline: [Link: Duration] = [:]
 
-    /// Nil unless the fault is a delay or a bandwidth limit.
+    /// Nil unless the fault is a delay, a reordering or a bandwidth limit.
     package init?(_ fault: Fault, injector: FaultInjector) {
         guard fault.requirements.contains(.delayedLinks),
             let rules = LinkFaultDriver(fault, injector: injector)
@@ -134,6 +134,8 @@ package actor RelayFaultDriver: LinkDriver {
         let finding =
             if let rate = self.condition.bytesPerSecond {
                 try await self.measureRate(rate, with: probe, standing: standing, within: patience)
+            } else if self.condition.holdMax > 0 {
+                try await self.measureOrder(with: probe, within: standing + .milliseconds(100))
             } else {
                 try await self.measureDelay(
                     of: link,
@@ -168,6 +170,25 @@ package actor RelayFaultDriver: LinkDriver {
         }
         let baseline = self.baseline[link].map { ", baseline \($0.milliseconds) ms" } ?? ""
         return .measured(passed: time >= least, "one way \(time.milliseconds) ms\(baseline)")
+    }
+
+    /// A packet that is still held was overtaken too; `measureEffect` checks that the relay has them.
+    private func measureOrder(
+        with probe: TransitProbe,
+        within limit: Duration
+    ) async throws -> Finding {
+        let count: UInt8 = 64
+        let arrivals = try await probe.arrivals(of: count, within: limit)
+        let places = (0..<count).map { arrivals.firstIndex(of: $0) ?? .max }
+        let overtaken = places.indices.count { index in
+            places[(index + 1)...].contains { $0 < places[index] }
+        }
+        let repeated = arrivals.count - Set(arrivals).count
+        return .measured(
+            passed: overtaken > 0 && (repeated > 0 || !self.condition.duplicates),
+            "\(overtaken) of \(count) test packets were overtaken"
+                + (self.condition.duplicates ? ", and \(repeated) arrived twice" : "")
+        )
     }
 
     private func measureRate(

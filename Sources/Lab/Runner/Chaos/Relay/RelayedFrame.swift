@@ -23,6 +23,17 @@ package struct RelayedFrame {
         }
     }
 
+    /// The two ports of a TCP segment; nil for any other packet.
+    package var connection: UInt32? {
+        let start = Self.ipOffset + 4 * Int(self.bytes[Self.ipOffset] & 0x0f)
+        guard self.bytes[Self.ipOffset + 9] == Self.tcp, start + 4 <= self.bytes.count else {
+            return nil
+        }
+        return self.bytes.withUnsafeBytes {
+            $0.loadUnaligned(fromByteOffset: start, as: UInt32.self)
+        }
+    }
+
     /// The application's bytes, which alone count towards a bandwidth limit, as at a proxy.
     package var payloadBytes: Int {
         let ip = Self.ipOffset

@@ -61,11 +61,11 @@ extension ResolvedCluster {
 
     /// The first function among these faults' crash points that no member's program has.
     ///
-    /// A program that cannot be read, such as a wrapper script, may lead to any function.
+    /// A program that cannot be read, such as a wrapper script or the command of a system, may lead to any function.
     package func unknownFunction(in faults: [Fault]) -> String? {
         var names: [String] = []
         for case .function(let name, _)? in faults.map(\.crashPoint) { names.append(name) }
-        guard !names.isEmpty, !faults.contains(where: { $0.has(.changesVersion) }),
+        guard !names.isEmpty, self.hasEtcdAPI, !faults.contains(where: { $0.has(.changesVersion) }),
             let tables = try? self.stores.compactMap({ try GoFunctions(file: $0.binary) })
         else { return nil }
         return names.first { name in tables.allSatisfy { $0.matching(name).isEmpty } }

@@ -162,6 +162,10 @@ extension Experiment {
         length: String?,
         _ problems: inout [YAMLProblem]
     ) {
+        guard nemesis.string == nil else {
+            self.disturbance = .nemesis(.standard)
+            return
+        }
         let count = problems.count
         let drawing = ExperimentDescription.nemesis.read(
             nemesis,

@@ -219,8 +219,8 @@ package enum ExperimentDescription {
         )
         keys.add(
             "nemesis",
-            Self.nemesis.shape,
-            "Settings for randomly generated faults. Mutually exclusive with schedule."
+            .either([Self.nemesis.shape, .choice(["standard"])]),
+            "Settings for randomly generated faults, or standard for a dense mix of kills, pauses, partitions and clock jumps. Mutually exclusive with schedule."
         )
         keys.add(
             "program",
@@ -464,8 +464,8 @@ package enum ExperimentDescription {
         keys.add(
             "optional",
             .boolean,
-            "Whether to skip the fault if it targets the leader and there is no leader at"
-                + " that time, or if its condition is never met. Default: false, which makes such a run inconclusive.",
+            "Whether to skip the fault if it cannot apply, as when there is no leader, its member is down,"
+                + " or its condition is never met. Default: false, which makes such a run inconclusive.",
             read: { $0?.isOptional = $1.boolean ?? false },
             write: { $0.isOptional ? .boolean(true) : nil }
         )

@@ -18,6 +18,7 @@ extension Experiment {
     ) throws -> RunScript {
         let assessed =
             self.disturbance == .assessment ? try self.scheduleAssessment(on: cluster, use) : []
+        try self.fitNemesis(to: cluster, use)
         let members = cluster.members.map(\.name)
         var script = RunScript(
             self,

@@ -235,9 +235,10 @@ extension RunPlan.Options {
 
     /// Checks the experiment against its cluster file, without asking any host.
     ///
-    /// - Returns: Warnings about its schedule.
+    /// - Returns: Warnings about its schedule, and the steps that its nemesis draws with the seed.
     @discardableResult
-    package func checkFiles() throws -> [String] {
+    package func checkFiles() throws -> (warnings: [String], drawn: [ScheduledFault], seed: UInt64)
+    {
         var options = self
         var (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
@@ -252,7 +253,10 @@ extension RunPlan.Options {
         try RunPlan.checkRestores(in: script.schedule, on: cluster)
         try RunPlan.checkTargets(in: script, on: cluster)
         try cluster.checkIsLaunchable()
-        return options.storeWarnings + experiment.warnings(about: script.schedule, on: cluster)
+        return (
+            options.storeWarnings + experiment.warnings(about: script.schedule, on: cluster),
+            experiment.nemesis == nil ? [] : script.schedule.steps, seed
+        )
     }
 
     fileprivate var storeWarnings: [String] {

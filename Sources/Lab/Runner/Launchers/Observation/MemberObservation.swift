@@ -31,6 +31,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     package var systemTerm: Int64?
     /// The process of a system's member, which reveals a restart between two polls.
     var process: Int32?
+    /// The digest that came with its role.
+    var digest: StateDigest?
 
     package static func unreachable(
         _ member: String,

@@ -61,6 +61,14 @@ extension ProcessLauncher {
         observation.process = child.pid
         observation.role = output?.role
         if group.reportsTerms ?? false { observation.systemTerm = output?.term }
+        observation.digest = output?.applied.map {
+            StateDigest(
+                member: member.name,
+                service: group.service.name,
+                position: $0.position,
+                digest: $0.digest
+            )
+        }
         return observation
     }
 }

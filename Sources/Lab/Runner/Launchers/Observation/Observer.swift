@@ -71,6 +71,7 @@ package final class Observer: Sendable {
     /// The services with several leaders, whose roles are shown but not followed.
     private let shardedServices: Set<String>
     private let claimBroadcast = Broadcast<ClaimTracker.Report>()
+    private let digestBroadcast = Broadcast<(StateDigest, time: Int64)>()
     private let state: Mutex<State>
     private let broadcast = Broadcast<LeaderChange>()
     private let catchUpBroadcast = Broadcast<CatchUp>()
@@ -168,6 +169,7 @@ package final class Observer: Sendable {
         for task in tasks { task.cancel() }
         for task in tasks { await task.value }
         self.claimBroadcast.finish()
+        self.digestBroadcast.finish()
         self.catchUpBroadcast.finish()
         self.broadcast.finish()
     }
@@ -211,6 +213,11 @@ package final class Observer: Sendable {
 
     /// The reports of `ClaimTracker` from now on.
     package func claims() -> AsyncStream<ClaimTracker.Report> { self.claimBroadcast.listen() }
+
+    /// Each digest from now on that differs from its member's last answer.
+    package func digests() -> AsyncStream<(StateDigest, time: Int64)> {
+        self.digestBroadcast.listen()
+    }
 
     /// The leader of a service of a system; nil if it has none.
     package func leader(of service: String) -> String? {
@@ -262,6 +269,9 @@ package final class Observer: Sendable {
                 observation.clusterID = state.observations[observation.member]?.clusterID
             }
             let previous = state.observations.updateValue(observation, forKey: observation.member)
+            if let digest = observation.digest, digest != previous?.digest {
+                self.digestBroadcast.send((digest, time: observation.time))
+            }
             if let previous, let old = previous.process, let new = observation.process, old != new {
                 self.trackRole(.down, of: member, askedAt: nil, in: &state)
                 self.trackClaim(.down, of: member, start: previous.time, end: start, in: &state)

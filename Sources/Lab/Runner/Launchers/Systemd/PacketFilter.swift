@@ -114,7 +114,7 @@ package struct PacketFilter: Sendable {
             case .hold, .swallow: "counter drop"
             case .lose(let permille): "numgen random mod 1000 < \(permille) counter drop"
             case .reset: "counter reject with tcp reset"
-            case .delay, .limit: preconditionFailure("nftables has no rule for \(effect)")
+            case .delay, .limit, .reorder: preconditionFailure("nftables has no rule for \(effect)")
             }
         let chains = [("input", true), ("output", false)].map { hook, isInbound in
             let rules = matches.filter { $0.isInbound == isInbound }

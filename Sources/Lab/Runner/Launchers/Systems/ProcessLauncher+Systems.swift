@@ -44,7 +44,7 @@ extension ProcessLauncher {
                 for: "its role command",
                 within: limit
             )
-            return output.map(RoleAnswer.init)
+            return output.map { RoleAnswer($0) }
         }
         func log(_ problem: String) {
             guard !Task.isCancelled else { return }
@@ -59,9 +59,7 @@ extension ProcessLauncher {
         do throws(ClientProcess.Mishap) {
             let answer = try await client.perform(.role, timeout: limit)
             guard answer.outcome == .ok else { return nil }
-            var role = RoleAnswer(try answer.field("role", "a string"))
-            role.term = try? answer.field("term", "an integer") as Int64
-            return role
+            return try RoleAnswer(answer)
         } catch {
             client.end()
             self.members[member.name]?.roleClient = nil

@@ -45,6 +45,15 @@ package struct RunLogs {
         )
     }
 
+    /// The last `count` lines of each member, as far as their times are known.
+    package func timedLines(last count: Int) -> [(time: Int64, text: String)] {
+        self.members.filter(self.history.members.contains).flatMap { member in
+            self.log(of: member).lastLines(count).compactMap { line in
+                self.time(of: line.arrival).map { (time: $0, text: line.text) }
+            }
+        }
+    }
+
     func log(of member: String) -> StoredLog { StoredLog(path: "\(self.directory)/\(member).log") }
 
     /// Nil if the times of the log are unknown.

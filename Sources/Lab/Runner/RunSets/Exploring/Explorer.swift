@@ -35,6 +35,8 @@ package struct Explorer: Sendable {
         var sample: RunSample
         let symptoms: [Symptom]
         let hasCheckedIsolation: Bool
+        /// Nil if the run left no history.
+        let course: RunCourse?
     }
 
     /// The files of this many inconclusive runs are kept, and of this many runs of each finding.
@@ -176,7 +178,7 @@ package struct Explorer: Sendable {
     private func search(_ set: inout RunSet) async throws {
         let (clock, earlierTime) = (RunClock(), set.search?.elapsed ?? 0)
         var queue = SeedQueue(self.seeds, of: self.limits.shard, continuing: set)
-        var (failures, pace) = (0, ReportPace())
+        var (failures, pace, memory) = (0, ReportPace(), SearchMemory())
         func take() -> (seed: UInt64, number: Int)? {
             let next = queue.take(hasTime: earlierTime + clock.now < self.limits.time ?? .max)
             (set.planned, set.reproduce) = (queue.planned, self.command(until: queue.lastSeed))
@@ -185,11 +187,16 @@ package struct Explorer: Sendable {
         // One seed is planned ahead, so that the search is unfinished wherever it is cut off.
         var ahead = take()
         try await self.jobs.perform {
-            failures < SetRunner.failuresMax ? ahead.take() ?? take() : nil
+            let run = failures < SetRunner.failuresMax ? ahead.take() ?? take() : nil
+            return run.map { (seed: $0.seed, number: $0.number, memory: memory) }
         } work: { run in
-            try await self.run(seed: run.seed, number: run.number)
+            try await self.run(seed: run.seed, number: run.number, memory: run.memory)
         } finish: { _, result in
             guard let result else { return true }
+            if let course = result.course, self.space.learns {
+                let logs = RunLogs(of: RunFiles(path: result.child.path), history: course.history)
+                memory.learn(from: course, logs: logs.timedLines(last: SearchMemory.linesMax))
+            }
             let (time, findings) = (earlierTime + clock.now, set.findings?.count)
             try self.add(result, to: &set, at: time)
             set.search?.elapsed = time
@@ -234,11 +241,12 @@ package struct Explorer: Sendable {
     }
 
     /// Nil if the task is cancelled.
-    private func run(seed: UInt64, number: Int) async throws -> Result? {
+    private func run(seed: UInt64, number: Int, memory: SearchMemory) async throws -> Result? {
         try Files.makeDirectories(self.directory.file("experiments"))
         let file = try self.space.writeExperiment(
             seed: seed,
-            to: self.directory.file("experiments/seed-\(seed).yaml")
+            to: self.directory.file("experiments/seed-\(seed).yaml"),
+            memory: memory
         )
         var child = ChildRun(RunPlan.Options(argument: file), number: number, in: self.directory)
         child.seeksSymptoms = true
@@ -272,7 +280,8 @@ package struct Explorer: Sendable {
             child: child,
             sample: sample,
             symptoms: symptoms,
-            hasCheckedIsolation: isolation != nil
+            hasCheckedIsolation: isolation != nil,
+            course: judgement?.course
         )
     }
 

@@ -112,7 +112,7 @@ package struct SearchSpace: Sendable {
         try self.init(cluster: experiment.clusterFile, store: experiment.store)
         self.base = options
         self.programs = experiment.programs
-        if !experiment.programs.isEmpty, !experiment.toleratesCuts {
+        if !experiment.programs.isEmpty, experiment.nemesis == nil, !experiment.toleratesCuts {
             self.notes.append(
                 "No instance was cut off from the members. To allow that, add a step such as isolate \(experiment.instances[0]) to the experiment."
             )
@@ -196,8 +196,15 @@ package struct SearchSpace: Sendable {
         self.stores.commonFlags = try flags(acceptedBy: targets).intersection(self.stores.flags)
     }
 
+    /// Whether its draws depend on what the earlier runs have shown.
+    var learns: Bool { self.base != nil || self.promises != nil }
+
     /// Writes the first draw of a seed that `tern run` accepts, and returns the file's path.
-    package func writeExperiment(seed: UInt64, to path: String) throws -> String {
+    package func writeExperiment(
+        seed: UInt64,
+        to path: String,
+        memory: SearchMemory = SearchMemory()
+    ) throws -> String {
         var refusal: any Error = UnfitExperiment(
             description: "the cluster and the options allow no fault"
         )
@@ -205,6 +212,7 @@ package struct SearchSpace: Sendable {
             var drawing = SwarmDrawing(seed: seed, attempt: attempt, self.stores)
             drawing.workloadKind = self.workload
             drawing.excludedKinds = self.excludedKinds
+            drawing.memory = memory
             let drawn = drawing.cluster()
             let (file, cluster) = try self.resolve(self.cluster ?? drawn)
             var experiment = try self.draw(&drawing, cluster, file, self.damagesDisks)

@@ -6,7 +6,7 @@ import Faults
 import Platform
 import Verdicts
 
-/// Short schedules of long faults, for systems and for the user's own experiments.
+/// The schedules for systems and for the user's own experiments. Those that are not dense have a few long faults.
 extension SwarmDrawing {
     /// The facts from which the steps of one run are drawn.
     private struct Subject {
@@ -30,6 +30,9 @@ extension SwarmDrawing {
         on cluster: ResolvedCluster,
         damagesDisks: Bool
     ) -> Experiment {
+        if let nemesis = original.nemesis {
+            return self.drawn(by: nemesis, for: original, on: cluster)
+        }
         let subject = Self.subject(of: original, on: cluster)
         let possible = subject.capabilities.possibleKinds.filter { kind in
             guard !self.excludedKinds.contains(kind) else { return false }
@@ -44,7 +47,18 @@ extension SwarmDrawing {
         experiment.steps = []
         guard !possible.isEmpty else { return experiment }
         let kinds = self.serviceKinds(among: possible)
-        if FaultKind.operations.contains(kinds[0]), self.random.chance(0.7),
+        func isOperation(_ kind: FaultKind) -> Bool { FaultKind.operations.contains(kind) }
+        // Programs need the time for their leases, and limits are meant for single faults.
+        if self.isDense, !isOperation(kinds[0]), original.programs.isEmpty, !original.measuresTimes
+        {
+            return self.dense(
+                original,
+                of: kinds.filter { !isOperation($0) },
+                among: possible,
+                on: cluster
+            )
+        }
+        if isOperation(kinds[0]), self.random.chance(0.7),
             let steps = self.operationDuringFault(among: possible, subject)
         {
             experiment.isSequential = false
@@ -55,7 +69,7 @@ extension SwarmDrawing {
         let all = self.withPrerequisites(kinds, among: possible, on: cluster)
         // The time of an operation is unknown, and the later steps are drawn for its result.
         experiment.isSequential =
-            all.contains(where: FaultKind.operations.contains) || self.random.chance(0.6)
+            all.contains(where: isOperation) || self.random.chance(0.6)
         let steps = self.serviceSteps(of: all, subject, overlaps: !experiment.isSequential)
         if experiment.isSequential {
             experiment.steps = Self.inSequence(
@@ -92,12 +106,12 @@ extension SwarmDrawing {
         let failover =
             cluster.promises?.faultLength ?? max(cluster.electionTimeout * 5, Duration.seconds(2))
         // Only the user's own faults show how long the leases of a program are.
-        let written = experiment.steps.map(\.duration) + [experiment.nemesis?.duration.upperBound]
+        let written = experiment.steps.compactMap(\.duration)
         let instances = experiment.instances
         return Subject(
             cluster: cluster,
             capabilities: cluster.capabilities(.planned, instances: instances),
-            faultLength: written.compactMap(\.self).reduce(failover.nanoseconds, max),
+            faultLength: written.reduce(failover.nanoseconds, max),
             programTargets: experiment.expectations.exclusive || experiment.election != nil
                 ? [.holder] : instances.map(Target.member),
             original: experiment
@@ -188,7 +202,7 @@ extension SwarmDrawing {
             nemesis.targets = [nil, self.one(of: subject.programTargets)]
         }
         // The other services may never write, and a disk fault without effect decides nothing.
-        let needsWrites = kinds.contains { $0.sample?.mechanism == .disk }
+        let needsWrites = kinds.contains(where: \.needsWrites)
         let cluster = subject.cluster
         let members = needsWrites || self.random.chance(0.5) ? cluster.replicas : cluster.members
         var best: (steps: [ScheduledFault], missing: Int) = ([], .max)
@@ -243,9 +257,5 @@ extension Experiment {
     /// Whether its own schedule shows that its programs work behind the proxies, or in the namespaces, that a cut needs.
     var toleratesCuts: Bool { self.steps.map(\.fault).contains(where: self.cutsOffInstance) }
 
-    var shiftsClocks: Bool {
-        let choices = (self.nemesis?.choices ?? []).filter { $0.weight > 0 }
-        let kinds = self.steps.map(\.fault.kind) + choices.map(\.kind)
-        return kinds.contains { $0.traits.contains(.shiftsClocks) }
-    }
+    var shiftsClocks: Bool { self.steps.contains { $0.fault.has(.shiftsClocks) } }
 }

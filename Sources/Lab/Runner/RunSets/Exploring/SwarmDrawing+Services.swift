@@ -32,6 +32,18 @@ extension SwarmDrawing {
             experiment.rate *= 20
         }
         experiment.clientTimeout = self.time(1_000, 2_000, 5_000)
-        return self.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
+        if self.isDense {
+            // A client that waits for a lost leader sends nothing to the next one.
+            let failover = self.failover(of: cluster)
+            experiment.clientTimeout = self.random.timeOnLogScale(in: failover / 2...failover * 2)
+        }
+        experiment = self.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
+        // With few writes the members' logs stay equal, so that each of them can win an election.
+        if experiment.steps.contains(where: { $0.condition != nil }), self.random.chance(0.5),
+            experiment.expectations.isolation == nil
+        {
+            experiment.rate = 3
+        }
+        return experiment
     }
 }

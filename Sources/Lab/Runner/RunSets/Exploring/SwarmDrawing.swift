@@ -43,6 +43,7 @@ struct SwarmDrawing {
     var workloadKind: WorkloadOptions.Kind?
     /// The kinds that the user has left out.
     var excludedKinds: [FaultKind] = []
+    var memory = SearchMemory()
     private(set) var focus = SearchFocus.broad
     /// Whether the faults follow each other on a healthy cluster, instead of overlapping.
     private let isSequential: Bool
@@ -59,6 +60,12 @@ struct SwarmDrawing {
         if !self.isSequential, self.random.chance(0.75) {
             self.focus = .on(self.one(of: CrashPointGroup.allCases))
         }
+    }
+
+    /// Whether a system or the user's experiment gets many short faults; true for four seeds of five.
+    var isDense: Bool {
+        var random = SeededRandom(seed: self.seed)
+        return random.chance(0.8)
     }
 
     mutating func one<Value>(of values: [Value]) -> Value {

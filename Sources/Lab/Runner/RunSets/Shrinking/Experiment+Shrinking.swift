@@ -25,7 +25,8 @@ extension Experiment {
         failing: (_ next: () -> Experiment?) async throws -> Experiment?
     ) async throws -> Experiment {
         let steps: [ShrinkSearch<Experiment>.Step] = [
-            { $0.withFewerFaults.map(\.withoutIdleTime) }, { $0.shorter }, { $0.withFewerClients },
+            { ($0.withLastFaults + $0.withFewerFaults).map(\.withoutIdleTime) },
+            { $0.shorter }, { $0.withFewerClients },
             { $0.withShorterFaults }, { $0.withFewerFaults },
         ]
         var search = ShrinkSearch(smallest: self)
@@ -55,6 +56,13 @@ extension Experiment {
         var copy = self
         change(&copy)
         return copy
+    }
+
+    /// With only the last few of many faults, since a run ends soon after its violation.
+    private var withLastFaults: [Experiment] {
+        [3, 6].filter { 2 * $0 < self.steps.count }.map { count in
+            self.changed { $0.steps = $0.steps.suffix(count) }
+        }
     }
 
     /// Without all faults, each half, each quarter and so on, down to 64 parts.

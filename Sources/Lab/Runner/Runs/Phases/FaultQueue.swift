@@ -102,7 +102,8 @@ final class FaultQueue: Sendable {
         if one.condition != nil || other.condition != nil {
             return first.fault.mayCollide(with: second.fault)
         }
-        return Self.ends(one, before: other) || Self.ends(other, before: one)
+        guard Self.ends(one, before: other) || Self.ends(other, before: one) else { return false }
+        return !(one.mayOvertake && other.mayOvertake) || first.fault.mayCollide(with: second.fault)
     }
 
     /// An operation takes as long as it takes: other faults start on time and overlap it.
@@ -117,5 +118,12 @@ final class FaultQueue: Sendable {
             return true
         }
         return other.fault.runsToCompletion
+    }
+}
+
+extension ScheduledFault {
+    /// Whether it waits for a late step of the same sort only if the two may collide.
+    fileprivate var mayOvertake: Bool {
+        self.isOptional && !self.fault.runsToCompletion && self.fault.crashPoint == nil
     }
 }

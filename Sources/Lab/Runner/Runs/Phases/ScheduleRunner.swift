@@ -369,11 +369,17 @@ final class ScheduleRunner: Sendable {
                 seed: step.seed ?? 0,
                 since: since,
                 holder: fault.targets.contains(.holder) ? try await self.holder() : nil,
-                origin: step.origin
+                origin: step.origin,
+                isOptional: step.isOptional
             )
             self.board.note(injection: fault, ofStep: index)
             defer { self.board.note(injection: nil, ofStep: index) }
-            guard case .fault(let record) = try await self.client.send(request) else { return nil }
+            let response = try await self.client.send(request)
+            if case .skipped(let reason) = response {
+                self.skip(step, because: "it could not apply (\(reason))")
+                self.audit(failureOf: step.fault, reason, record: nil)
+            }
+            guard case .fault(let record) = response else { return nil }
             self.queue.note(record, of: index)
             await self.events.take(record)
             if step.isDuringFaults == true,

@@ -1,10 +1,11 @@
-import Clusters
-import LabEvents
-import Launchers
 import ClusterModel
+import Clusters
 import Faults
 import Histories
+import LabEvents
+import Launchers
 import Supervision
+import Verdicts
 
 /// Writes what the supervisor tells into a run's history, and keeps the board up to date.
 actor RunEvents {
@@ -22,6 +23,7 @@ actor RunEvents {
     /// The number of times that each member has ended by itself with an error.
     private var failures: [String: Int] = [:]
     private var lives = ProcessLives()
+    private var digests = DigestComparison()
     /// Whether the run is over, and its cluster is being shut down.
     private var isTearingDown = false
     private var recorded: [Int: FaultRecord] = [:]
@@ -98,6 +100,8 @@ actor RunEvents {
             polls.until? -= origin
             polls.before? -= origin
             self.recorder.record(polls)
+        case .digest(let digest, let time):
+            self.take(digest, at: time - self.recorder.clock.origin)
         case .fault(let record): self.take(record)
         case .caughtUp(let catchUp):
             let time = catchUp.time - self.recorder.clock.origin
@@ -126,6 +130,18 @@ actor RunEvents {
                 at: restore.time - self.recorder.clock.origin
             )
         }
+    }
+
+    /// Ends the load at the first difference, as the online check does.
+    private func take(_ digest: StateDigest, at time: Int64) {
+        self.recorder.record(digest, at: time)
+        guard !self.digests.hasDifference else { return }
+        self.digests.take(digest, at: time)
+        guard let violation = self.recorder.inspect(self.digests.violation) else { return }
+        self.board.violated(violation)
+        guard self.board.snapshot.phase == .load else { return }
+        self.recorder.note("the load stops because of a violation: \(violation.sentence)")
+        self.printer.say("load stopped at the first violation")
     }
 
     private func backupTime(of restore: SupervisorEvent.Restore) -> Int64? {

@@ -20,13 +20,15 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     /// Do this fault, healing it after so many milliseconds when told; answered by `fault`.
     ///
     /// `since` is the monotonic time at which the caller began the fault, if it did a part itself.
+    /// An optional fault that cannot apply is answered by `skipped`.
     case inject(
         fault: Fault,
         forMilliseconds: Int?,
         seed: UInt64,
         since: Int64? = nil,
         holder: String? = nil,
-        origin: FaultOrigin? = nil
+        origin: FaultOrigin? = nil,
+        isOptional: Bool? = nil
     )
     /// Check an operation without performing it; answered by `plan`.
     case plan(fault: Fault, seed: UInt64)
@@ -85,6 +87,7 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case files([String])
     case fault(FaultRecord)
     case faults([FaultRecord])
+    case skipped(reason: String)
     /// The planner's steps for an operation, and the members that it concerns.
     case plan([PlannedStep], members: [String])
     /// The lab's own delays, and each member's file reads and interrupted calls, on the monotonic clock.
@@ -104,13 +107,23 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
     /// A fault was done, or healed.
     case fault(FaultRecord)
     case caughtUp(CatchUp)
-    /// A member still claims to lead, or no longer does. It comes every second, so logs leave it out.
+    /// A member still claims to lead, or no longer does. It comes every second.
     case claim(LeaderClaim)
-    /// The polls of a member's role have begun or ceased to fail. Logs leave it out.
+    /// The polls of a member's role have begun or ceased to fail.
     case failedPolls(FailedPolls)
+    /// A member reports the digest of another position, at that time of the monotonic clock.
+    case digest(StateDigest, time: Int64)
     /// The members or their stores changed, at that time of the monotonic clock.
     case roster(ResolvedCluster, time: Int64)
     case restore(Restore)
+
+    /// Whether it is the result of a poll, of which there are too many for people to read.
+    package var isFromPoll: Bool {
+        switch self {
+        case .claim, .failedPolls, .digest: true
+        case .member, .service, .leader, .fault, .caughtUp, .roster, .restore: false
+        }
+    }
 
     /// The moment of a restore at which all members are stopped.
     package struct Restore: Codable, Hashable, Sendable {

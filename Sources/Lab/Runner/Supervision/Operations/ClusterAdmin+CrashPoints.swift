@@ -9,7 +9,8 @@ extension ClusterAdmin {
     ///
     /// It never compacts, because that discards the users' history.
     func provoke(_ name: String, towards group: CrashPointGroup) async {
-        guard let member = await self.roster.cluster[name] else { return }
+        let cluster = await self.roster.cluster
+        guard cluster.hasEtcdAPI, let member = cluster[name] else { return }
         switch group {
         case .defrag: _ = try? await self.requestDefragmentation(of: member)
         // A filler leaves etcd's backend unchanged. A run has its workload for that.

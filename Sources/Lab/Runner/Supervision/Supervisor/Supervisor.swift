@@ -205,6 +205,14 @@ actor Supervisor {
         )
         let leaders = self.observer.leaderChanges()
         let catchUps = self.observer.catchUps()
+        let digests = self.observer.digests()
+        self.followers.append(
+            Task {
+                for await (digest, time) in digests {
+                    self.roster.announce(.digest(digest, time: time))
+                }
+            }
+        )
         let claims = self.observer.claims()
         self.followers.append(
             Task {
@@ -323,9 +331,16 @@ extension Supervisor {
             }
         case .unpause(let members):
             try await self.each(members) { try await self.faults.unpause($0) }
-        case .inject(let fault, let milliseconds, let seed, let since, let holder, let origin):
-            // A person can decide what to do about a refusal; a run can only wait.
-            let patience = self.isOwnedByRun ? ClusterAdmin.runLimit : .zero
+        case .inject(
+            let fault,
+            let milliseconds,
+            let seed,
+            let since,
+            let holder,
+            let origin,
+            let isOptional
+        ):
+            let patience = self.patience(for: fault, isOptional: isOptional == true)
             let inject = {
                 try await self.faults.inject(
                     fault,
@@ -334,12 +349,17 @@ extension Supervisor {
                     patience: patience,
                     since: since,
                     holder: holder,
-                    origin: origin ?? .request
+                    origin: origin ?? .request,
+                    isOptional: isOptional == true
                 )
             }
-            return .fault(
-                try await fault.needsHostLock ? self.admin.withHostLock(inject) : inject()
-            )
+            do {
+                return .fault(
+                    try await fault.needsHostLock ? self.admin.withHostLock(inject) : inject()
+                )
+            } catch let skipped as FaultSkipped {
+                return .skipped(reason: skipped.reason)
+            }
         case .plan(let fault, let seed):
             let action = try await self.faults.action(of: fault, seed: seed)
             let steps = try await OperationDriver(fault, admin: self.admin)?.plan(fault, action)
@@ -394,6 +414,14 @@ extension Supervisor {
             preconditionFailure("the connection answers \(request) itself")
         }
         return .done
+    }
+
+    /// How long a fault waits for the cluster to be ready for it.
+    ///
+    /// A person can decide what to do about a refusal; a run can only wait, or skip an optional fault.
+    private func patience(for fault: Fault, isOptional: Bool) -> Duration {
+        guard self.isOwnedByRun else { return .zero }
+        return isOptional && !fault.runsToCompletion ? .seconds(3) : ClusterAdmin.runLimit
     }
 
     /// The caller may only lack an ssh key, so each host is tried from here too.

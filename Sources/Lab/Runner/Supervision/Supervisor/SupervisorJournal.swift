@@ -15,8 +15,7 @@ package struct SupervisorJournal: Sendable {
     }
 
     func write(_ event: SupervisorEvent) {
-        if case .claim = event { return }
-        if case .failedPolls = event { return }
+        guard !event.isFromPoll else { return }
         self.write(event.sentence, about: event.text.member)
     }
 
@@ -61,6 +60,8 @@ extension SupervisorEvent {
             return (
                 claim.member, "\(claim.member) \(claim.hasEnded ? "claimed" : "claims") to lead"
             )
+        case .digest(let state, _):
+            return (state.member, "\(state.member) has applied position \(state.position)")
         case .roster(let cluster, _):
             return ("", "members: \(cluster.members.map(\.name).joined(separator: ", "))")
         case .restore(let restore): return ("", "restoring revision \(restore.revision)")

@@ -127,7 +127,7 @@ struct RunCommand: AsyncParsableCommand {
     @Flag(help: "Leave out the faults that cannot work on this cluster, and list them.")
     var skipUnsupported = false
 
-    @Flag(help: "Check the experiment against its cluster file, and start nothing.")
+    @Flag(help: "Check the experiment, print the steps that its nemesis draws, and start nothing.")
     var dryRun = false
 
     @Flag(help: "Serve a live web page of the run, as tern board does, and print its URL.")
@@ -208,16 +208,7 @@ struct RunCommand: AsyncParsableCommand {
         options.dropsPercentiles = self.set.noPercentiles
         options.writeBudget = self.existing.writeBudget
         options.hasConsent = self.consent.yes
-        if self.dryRun {
-            let warnings = try options.checkFiles()
-            let lines =
-                warnings.map { "warning: \($0)" } + [
-                    "\(self.experiment) can start; nothing was run"
-                ]
-            return print(
-                try self.options.show(["warnings": warnings], as: lines.joined(separator: "\n"))
-            )
-        }
+        if self.dryRun { return try self.check(options) }
         let experiment = try options.experiment()
         if self.set.isSet || experiment.isLong { warnOfDebugBuild() }
         guard self.set.isSet else { return try await self.runOnce(options) }
@@ -230,6 +221,17 @@ struct RunCommand: AsyncParsableCommand {
                 jobs: self.set.jobs.count
             )
         )
+    }
+
+    private func check(_ options: RunPlan.Options) throws {
+        let (warnings, drawn, seed) = try options.checkFiles()
+        let steps = drawn.map(\.description)
+        var lines = steps.isEmpty ? [] : ["seed \(seed) draws:"] + steps.map { "  \($0)" }
+        lines += warnings.map { "warning: \($0)" }
+        lines.append("\(self.experiment) can start; nothing was run")
+        var document = ["warnings": warnings]
+        if !steps.isEmpty { document["steps"] = steps }
+        print(try self.options.show(document, as: lines.joined(separator: "\n")))
     }
 
     private func runOnce(_ options: RunPlan.Options) async throws {

@@ -1,0 +1,14 @@
+/// A digest of all that a member of a system has applied up to a committed position.
+package struct StateDigest: Codable, Hashable, Sendable {
+    package var member: String
+    package var service: String
+    package var position: Int64
+    package var digest: String
+
+    package init(member: String, service: String, position: Int64, digest: String) {
+        self.member = member
+        self.service = service
+        self.position = position
+        self.digest = digest
+    }
+}

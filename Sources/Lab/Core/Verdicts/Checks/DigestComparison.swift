@@ -1,0 +1,72 @@
+package import Faults
+package import Histories
+import LabEvents
+
+/// Compares the digests that the members of a service report for the same position.
+///
+/// A member that reports a position again, as after a restart, is also compared with itself.
+package struct DigestComparison: Sendable {
+    private struct Report: Sendable {
+        let state: StateDigest
+        let time: Int64
+    }
+
+    private struct Place: Hashable {
+        let service: String
+        let position: Int64
+    }
+
+    private var firstReports: [Place: Report] = [:]
+    private var sharedPlaces: Set<Place> = []
+    /// The first two reports that differ.
+    private var difference: (earlier: Report, later: Report)?
+    /// The members that have reported a digest.
+    private(set) var reporters: Set<String> = []
+    /// Those with a digest that was compared with another member's.
+    private(set) var compared: Set<String> = []
+
+    package init() {}
+
+    init(of history: History) {
+        for (time, state) in history.events(of: StateDigest.self) { self.take(state, at: time) }
+    }
+
+    /// The number of positions that several members have reported.
+    var sharedCount: Int { self.sharedPlaces.count }
+
+    package mutating func take(_ state: StateDigest, at time: Int64) {
+        let place = Place(service: state.service, position: state.position)
+        let report = Report(state: state, time: time)
+        self.reporters.insert(state.member)
+        guard let first = self.firstReports[place] else {
+            self.firstReports[place] = report
+            return
+        }
+        if first.state.member != state.member {
+            self.sharedPlaces.insert(place)
+            self.compared.formUnion([first.state.member, state.member])
+        }
+        if first.state.digest != state.digest {
+            self.difference = self.difference ?? (first, report)
+        }
+    }
+
+    package var hasDifference: Bool { self.difference != nil }
+
+    package func violation(in history: History) -> Violation? {
+        guard let (earlier, later) = self.difference else { return nil }
+        let clock = history.clock
+        let reports = [earlier, later].map {
+            "\($0.state.member) reported the digest \($0.state.digest) at \(clock.moment($0.time))"
+        }
+        var violation = Violation(
+            .membersDiffer,
+            sentence: earlier.state.member == later.state.member
+                ? "A member changed data that it had committed."
+                : "The members hold different data.",
+            detail: "For position \(later.state.position), \(reports[0]), and \(reports[1])."
+        )
+        (violation.member, violation.time) = (later.state.member, later.time)
+        return violation
+    }
+}

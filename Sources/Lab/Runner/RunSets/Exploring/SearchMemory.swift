@@ -1,0 +1,52 @@
+import Faults
+import Histories
+import LabEvents
+package import Timelines
+import Verdicts
+
+/// What a search has learnt about its system from the runs so far.
+package struct SearchMemory: Sendable {
+    /// The lines that it reads of each log.
+    static let linesMax = 2_000
+    /// Fewer elections say too little about the next.
+    private static let electionsMin = 3
+    /// Only the newest count, because the machine's load changes.
+    private static let electionsMax = 200
+
+    /// The times without a leader that an election ended, in nanoseconds.
+    private var elections: [Int64] = []
+    private var logLines = LogLineCounts()
+    /// Whether a run has ended in which no member gave a digest.
+    private(set) var lacksDigests = false
+
+    package init() {}
+
+    /// Learns from a run, with the lines of its members' logs and their times on the run's clock.
+    package mutating func learn(from course: RunCourse, logs: [(time: Int64, text: String)]) {
+        let times = TimeSamples(of: course).elections.filter(\.isWhole).compactMap(\.bounds.most)
+        self.elections = Array((self.elections + times).suffix(Self.electionsMax))
+        self.lacksDigests = course.history.events(of: StateDigest.self).isEmpty
+        let phases = course.history.events(of: RunPhase.self)
+        guard let start = phases.first(where: { $0.event == .load })?.time,
+            let end = phases.first(where: { $0.event == .recovery })?.time, start < end
+        else { return }
+        let aftermath = 2 * (self.failover ?? 1_000_000_000)
+        let faults = course.faults.filter { $0.fault.link?.effect.reorders != true }
+        self.logLines.count(
+            logs,
+            during: start..<end,
+            nearFaults: faults.map {
+                $0.requestedStart...max($0.requestedStart, $0.end ?? end) + aftermath
+            }
+        )
+    }
+
+    /// The time in which three elections of four have ended, in nanoseconds; nil until it is known.
+    package var failover: Int64? {
+        guard self.elections.count >= Self.electionsMin else { return nil }
+        return self.elections.sorted()[self.elections.count * 3 / 4]
+    }
+
+    /// The texts of the kinds of log line that appear mostly near faults, sorted.
+    package var logTexts: [String] { self.logLines.textsNearFaults }
+}

@@ -1,0 +1,102 @@
+import Basics
+import ClusterModel
+import Clusters
+import Experiments
+import Faults
+import Platform
+
+/// Runs with a fault about once in each failover, for the bugs that need several in quick succession.
+extension SwarmDrawing {
+    private static let second = 1_000 * Self.millisecond
+    /// The kinds that depose a leader, of which a dense run has at least one.
+    private static let deposingKinds: [FaultKind] = [.isolate, .isolate, .kill, .pause]
+
+    /// The usual time of a failover, in nanoseconds.
+    ///
+    /// Until the search has measured it, it is a third of the longest that the cluster file allows.
+    func failover(of cluster: ResolvedCluster) -> Int64 {
+        let longest = cluster.failoverTime.nanoseconds
+        let time = min(longest, self.memory.failover ?? longest / 3)
+        // The lab needs some hundred milliseconds to inject and probe a fault.
+        return max(500, time / Self.millisecond) * Self.millisecond
+    }
+
+    /// The experiment with a dense schedule of these kinds, none of which is an operation.
+    ///
+    /// Each run has only some of the further means, because all of them at once find less.
+    mutating func dense(
+        _ original: Experiment,
+        of kinds: [FaultKind],
+        among possible: [FaultKind],
+        on cluster: ResolvedCluster
+    ) -> Experiment {
+        let failover = self.failover(of: cluster)
+        let capabilities = cluster.capabilities(.planned)
+        let deposing = Self.deposingKinds.filter(possible.contains)
+        let all = (deposing.isEmpty ? [] : [self.one(of: deposing)]) + kinds
+        var nemesis = Nemesis(
+            choices: all.enumerated().map { Nemesis.Choice($1, weight: $0 < 2 ? 3 : 1) }
+        )
+        nemesis.pace(failover: failover)
+        nemesis.service = cluster.plannedService
+        nemesis.avoidsLeader = cluster.lacks.contains(.leader)
+        nemesis.reorders =
+            self.random.chance(0.35) && possible.contains(.slow) && cluster.replicas.count > 1
+            && capabilities.obstacle(to: .reorder(upTo: failover, duplicates: true)) == nil
+        nemesis.rotatesLeader =
+            !cluster.hasEtcdAPI && self.memory.lacksDigests && possible.contains(.pause)
+            && nemesis.avoidsLeader != true && cluster.replicas.count > 1
+        let texts = self.memory.logTexts
+        if self.random.chance(0.35), !texts.isEmpty {
+            nemesis.logText = self.one(of: texts)
+        } else if self.random.chance(0.15), possible.contains(.delay) {
+            nemesis.crashPoints = [nil, nil, .anySync, .file(.write, pattern: "*")]
+        }
+        var experiment = original
+        experiment.seed = self.seed
+        experiment.isSequential = false
+        experiment.duration = Self.length(ofDenseRunWith: failover)
+        // The other services may never write, and take no part in a failover.
+        let needsWrites = all.contains(where: \.needsWrites) || nemesis.crashPoints != nil
+        let members = needsWrites || self.random.chance(0.75) ? cluster.replicas : cluster.members
+        let schedule = nemesis.schedule(
+            members: members.map(\.name),
+            length: experiment.duration,
+            seed: self.random.next()
+        )
+        experiment.steps = capabilities.possibleSteps(among: schedule.steps)
+        return experiment
+    }
+
+    /// Thirty failovers, but only eight of a slow system.
+    private static func length(ofDenseRunWith failover: Int64) -> Int64 {
+        let length = min(30 * failover, max(60 * Self.second, 8 * failover))
+        return max(20, length / Self.second) * Self.second
+    }
+
+    /// The experiment with a schedule from its own nemesis.
+    mutating func drawn(
+        by nemesis: Nemesis,
+        for original: Experiment,
+        on cluster: ResolvedCluster
+    ) -> Experiment {
+        let capabilities = cluster.capabilities(.planned, instances: original.instances)
+        var nemesis = nemesis.fitted(to: capabilities, failover: self.failover(of: cluster))
+        nemesis.choices.removeAll { self.excludedKinds.contains($0.kind) }
+        var experiment = original
+        experiment.seed = self.seed
+        experiment.disturbance = .schedule(
+            nemesis.schedule(
+                members: cluster.members.map(\.name),
+                length: original.duration,
+                seed: self.random.next()
+            )
+        )
+        return experiment
+    }
+}
+
+extension FaultKind {
+    /// Whether it acts only on a member that writes files.
+    var needsWrites: Bool { [.disk, .thread].contains(self.sample?.mechanism) }
+}

@@ -1,0 +1,69 @@
+import Faults
+import Testing
+
+@Suite struct DenseNemesisTests {
+    private static let second: Int64 = 1_000_000_000
+
+    private func steps(
+        failover: Int64 = Self.second,
+        _ change: (inout Nemesis) -> Void = { _ in }
+    ) -> [ScheduledFault] {
+        var nemesis = Nemesis(choices: Nemesis.standardChoices)
+        nemesis.pace(failover: failover)
+        change(&nemesis)
+        let members = (1...5).map { "n\($0)" }
+        return nemesis.schedule(members: members, length: 500 * failover, seed: 7).steps
+    }
+
+    @Test(arguments: [Self.second, 20 * Self.second])
+    func `its times are multiples of the failover`(failover: Int64) {
+        let steps = self.steps(failover: failover)
+        let lengths = steps.dropLast(3).compactMap(\.duration)
+        #expect(steps.count > 250 && steps.allSatisfy(\.isOptional))
+        #expect(lengths.allSatisfy { (failover / 8...3 * failover).contains($0) })
+        #expect(lengths.count { $0 < failover / 2 } > 50 && lengths.count { $0 > failover } > 100)
+    }
+
+    @Test func `it hits one member, the leader, a minority, a majority and all`() {
+        let targets = self.steps().filter { $0.fault.kind == .kill }.map(\.fault.targets)
+        #expect(targets.contains([.leader]) && Set(targets.map(\.count)) == [1, 2, 3, 5])
+    }
+
+    @Test func `process faults overlap only on different members`() {
+        let steps = self.steps().filter { $0.fault.process != nil }
+        let pairs = zip(steps, steps.dropFirst()).filter { $1.at < $0.end ?? 0 }
+        #expect(!pairs.isEmpty && pairs.allSatisfy { !$0.fault.mayCollide(with: $1.fault) })
+    }
+
+    @Test func `partitions go on while messages are reordered`() {
+        let steps = self.steps { $0.reorders = true }
+        #expect(steps[0].fault.link?.effect.reorders == true && steps[0].end == 498 * Self.second)
+        #expect(steps.contains { $0.fault.kind == .isolate })
+    }
+
+    @Test func `it aims at the writer of a log line`() {
+        let aimed = self.steps { $0.logText = "granted vote" }.filter { $0.condition != nil }
+        #expect(aimed.count > 100 && aimed.allSatisfy { $0.fault.targets == [.trigger] })
+    }
+
+    @Test func `it can end by deposing as many leaders as there are members`() {
+        let last = self.steps { $0.rotatesLeader = true }.suffix(5)
+        #expect(last.allSatisfy { $0.fault == .pause(.leader) && $0.duration == 2 * Self.second })
+    }
+
+    @Test(arguments: [
+        "slow @all @all 2s --reorder --duplicate", "slow n1 @clients 1s --reorder",
+        "kill n1 --at call:apply#2", "delay n1 1s --at call:Raft::apply",
+    ])
+    func `its faults are read as they are written`(text: String) throws {
+        #expect("\(try Fault(parsing: text))".replacing(/['"]/, with: "") == text)
+    }
+
+    @Test(arguments: [
+        "slow n1 n2 1s --duplicate", "slow n1 @clients 1s --reorder --duplicate",
+        "slow c1 n2 1s --reorder --duplicate", "slow n1 n2 1s+-1ms --reorder",
+    ])
+    func `a reordering that could mislead is refused`(text: String) {
+        #expect(throws: FaultSyntaxError.self) { try Fault(parsing: text) }
+    }
+}

@@ -1,0 +1,49 @@
+import Faults
+import Histories
+import LabEvents
+import Testing
+import Verdicts
+
+@Suite struct DigestTests {
+    /// Each report is a member, whose service is its first letter, a position and a digest.
+    private func judgement(_ reports: [(String, Int64, String)]) -> Judgement {
+        var history = History()
+        history.header = [.init("system", "toy")]
+        for (index, (member, position, digest)) in reports.enumerated() {
+            let service = String(member.prefix(1))
+            let state = StateDigest(
+                member: member,
+                service: service,
+                position: position,
+                digest: digest
+            )
+            history.events.append(state.event(at: Int64(index + 1) * 1_000_000_000))
+        }
+        return Judgement(of: history, held: Expectations())
+    }
+
+    private func status(_ reports: (String, Int64, String)...) -> RunStatus? {
+        self.judgement(reports).results.first { $0.name == .digests }?.status
+    }
+
+    @Test func `different digests for one position are a violation with a time and members`() throws
+    {
+        let judgement = self.judgement([("a1", 64, "x"), ("a1", 128, "y"), ("a2", 64, "z")])
+        let violation = try #require(judgement.outcome.violations.first)
+        #expect(judgement.status == .violated && violation.kind == .membersDiffer)
+        #expect(violation.time == 3_000_000_000 && violation.detail.contains(/64, a1 .* and a2/))
+    }
+
+    @Test func `a member must agree with itself`() {
+        #expect(self.status(("a1", 64, "x"), ("a1", 0, "0"), ("a1", 64, "y")) == .violated)
+    }
+
+    @Test func `services are not compared with each other`() {
+        #expect(self.status(("a1", 64, "x"), ("b1", 64, "y"), ("a2", 64, "x")) == .holds)
+    }
+
+    @Test func `digests without a shared position prove nothing`() {
+        #expect(self.status(("a1", 63, "x"), ("a2", 64, "y")) == .inconclusive)
+        #expect(self.status() == nil)
+    }
+}
