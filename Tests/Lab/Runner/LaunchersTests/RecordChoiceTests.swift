@@ -8,10 +8,13 @@ import Testing
 @Suite struct RecordChoiceTests {
     private let first: ClusterRecord
 
-    init() throws {
-        let path = "\(BuiltTool.repository())/Tests/Lab/Runner/LaunchersTests/Samples/record-1.json"
+    init() throws { self.first = try Self.sample(format: 1) }
+
+    private static func sample(format: Int) throws -> ClusterRecord {
+        let folder = "\(BuiltTool.repository())/Tests/Lab/Runner/LaunchersTests/Samples"
+        let path = "\(folder)/record-\(format).json"
         let content = try Files.read(path, bytesMax: Files.smallFileBytesMax)
-        self.first = try #require(try ClusterRecord(content: content, on: "host1"))
+        return try #require(try ClusterRecord(content: content, on: "host1"))
     }
 
     private func record(after previous: ClusterRecord?, by writer: String) -> ClusterRecord {
@@ -22,6 +25,13 @@ import Testing
         #expect(self.first.number == 1)
         #expect(self.first.cluster.members.map(\.host) == ["host1", "host2", "host3"])
         #expect(self.first.cluster.keepsRecord)
+    }
+
+    @Test func `a stored record of format 2 opens whole`() throws {
+        let record = try Self.sample(format: 2)
+        #expect(record.id == "14f2cfdf05b8e5af" && record.number == 3 && record.hasServed)
+        #expect(record.restoredRevision == 1_000_000_002)
+        #expect(record.cluster.members.map(\.name) == ["n1", "n2", "n3"])
     }
 
     @Test func `the highest number wins, even on one host or only in the cache`() {
