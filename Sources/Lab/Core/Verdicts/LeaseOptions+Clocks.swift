@@ -18,7 +18,7 @@ extension LeaseOptions {
             let start = fault.requestedStart
             let jump = start...max(start, fault.start)
             if !leaders.periods(of: fault.resolved, within: jump).isEmpty {
-                self.clockGains.append(ClockGain(during: jump, jump: clock.jump))
+                self.clockGains.append(ClockGain(during: jump, jump: clock.monotonicJump))
             }
             self.clockGains += leaders.periods(
                 of: fault.resolved,

@@ -7,6 +7,9 @@ package struct ProgramFunction: Sendable {
 
 /// The functions of a program, by name.
 package protocol FunctionTable: Sendable {
+    /// In no particular order.
+    var all: [ProgramFunction] { get }
+
     /// The functions whose names end with these components.
     func matching(_ suffix: String) -> [ProgramFunction]
 }
@@ -15,7 +18,7 @@ extension TracedProcess {
     /// Go's own table, or else the program's symbols; nil if it has neither.
     package func functions() throws -> (any FunctionTable)? {
         if let table = try GoFunctions(of: self) { return table }
-        return try SymbolTable(file: self.path("exe"), loadAddress: self.loadAddress)
+        return try ELFSymbols(file: self.path("exe"), loadAddress: self.loadAddress)
     }
 
     /// The address at which its executable is mapped.

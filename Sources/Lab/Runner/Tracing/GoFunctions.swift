@@ -94,6 +94,8 @@ package struct GoFunctions: FunctionTable {
         name.utf8.lastIndex(of: UInt8(ascii: ".")).map { String(name[$0...]) } ?? name
     }
 
+    package var all: [ProgramFunction] { self.functions.values.flatMap(\.self) }
+
     /// The functions whose names end with these components; `WAL.Save` also matches `(*WAL).Save`.
     package func matching(_ suffix: String) -> [ProgramFunction] {
         func matches(_ name: String) -> Bool {

@@ -121,9 +121,10 @@ package struct TracedProcess: Sendable {
         }
     }
 
-    package func read(_ range: Range<Int>) throws -> Data {
+    /// Reads its memory, or another of its files in `/proc`.
+    package func read(_ range: Range<Int>, of file: String = "mem") throws -> Data {
         var bytes = [UInt8](repeating: 0, count: range.count)
-        try self.withMemory("reading") {
+        try self.withFile(file, "reading", O_RDONLY) {
             pread($0, &bytes, range.count, range.lowerBound) == range.count
         }
         return Data(bytes)
@@ -131,14 +132,19 @@ package struct TracedProcess: Sendable {
 
     /// Writes also to read-only pages, which then become private to the process.
     package func write(_ bytes: Data, at address: Int) throws {
-        try self.withMemory("writing") {
+        try self.withFile("mem", "writing", O_RDWR) {
             pwrite($0, [UInt8](bytes), bytes.count, address) == bytes.count
         }
     }
 
-    private func withMemory(_ operation: String, _ body: (Int32) -> Bool) throws {
-        let path = self.path("mem")
-        let descriptor = open(path, O_RDWR | O_CLOEXEC)
+    private func withFile(
+        _ name: String,
+        _ operation: String,
+        _ mode: Int32,
+        _ body: (Int32) -> Bool
+    ) throws {
+        let path = self.path(name)
+        let descriptor = open(path, mode | O_CLOEXEC)
         defer { if descriptor >= 0 { close(descriptor) } }
         guard descriptor >= 0, body(descriptor) else { throw PlatformError(operation, path) }
     }

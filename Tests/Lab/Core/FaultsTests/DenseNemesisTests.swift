@@ -51,7 +51,23 @@ import Testing
         #expect(last.allSatisfy { $0.fault == .pause(.leader) && $0.duration == 2 * Self.second })
     }
 
+    @Test func `it isolates a leader and heals the link while one thread is held`() {
+        let steps = self.steps { $0.heldPoint = .anyFunction }
+        let holds = steps.filter { $0.fault.crashPoint == .anyFunction }
+        let cuts = steps.filter { $0.fault == .isolate(.leader) }
+        #expect(holds.count > 100 && steps.count == 2 * holds.count)
+        #expect(zip(holds, cuts).allSatisfy { $0.at < $1.at && $1.end ?? .max < $0.end ?? 0 })
+        #expect(holds.allSatisfy { $0.fault.threadDelay?.latency == $0.duration })
+    }
+
+    @Test(arguments: [false, true])
+    func `it strobes clocks only on request`(strobes: Bool) {
+        let steps = self.steps { $0.strobesClocks = strobes }
+        #expect(steps.contains { $0.fault.clock?.strobe != nil } == strobes)
+    }
+
     @Test(arguments: [
+        "clock n1 +30s --strobe 50ms", "delay n1 1s --at call:*",
         "slow @all @all 2s --reorder --duplicate", "slow n1 @clients 1s --reorder",
         "kill n1 --at call:apply#2", "delay n1 1s --at call:Raft::apply",
     ])

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import LabEvents

@@ -60,6 +60,23 @@ struct ClockAndPointTests {
         }
     }
 
+    @Test func `a strobe spares etcd's leases`() async throws {
+        try await Self.withMember("etcd") { shell in
+            let elapsed = try await Self.stopwatch(shell)
+            try await shell.succeed("clock", "n1", "+1000s", "--strobe", "20ms")
+            #expect(try await elapsed() < 500)
+            let healed = try await shell.succeed("heal", "-v").output
+            #expect(healed.contains("further jumps: "), "\(healed)")
+        }
+    }
+
+    @Test func `a delay finds a function that etcd executes`() async throws {
+        try await Self.withMember("etcd") { shell in
+            let held = try await shell.succeed("delay", "n1", "10ms", "--at", "call:*", "-v").output
+            #expect(held.contains(/a thread was held at \S+\.\S/), "\(held)")
+        }
+    }
+
     @Test(arguments: ["etcd", "tern"])
     func `a drift outlasts a restart, and leaves a paused member paused`(
         _ store: String

@@ -106,6 +106,16 @@ import Testing
         )
     }
 
+    @Test func `a crash and its own forbidden line are one symptom`() async throws {
+        let shell = try await self.shell(
+            expecting: "forbiddenLogs: [FATAL]",
+            after: "echo ready; sleep 1.5; echo 'FATAL: bad index'; kill -ABRT $$"
+        )
+        _ = try await shell.ternWithoutRoot("run try.yaml --out run")
+        let names = try Symptom.all(ofRun: shell.path("run")).map(\.name)
+        #expect(names == ["crash: FATAL: bad index"])
+    }
+
     @Test(arguments: [
         ("--launcher systemd", "own launcher"),
         ("--flag log-outputs=/dev/null", "log-outputs of n1"),

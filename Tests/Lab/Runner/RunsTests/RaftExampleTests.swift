@@ -1,3 +1,4 @@
+import Experiments
 import Faults
 import Histories
 import LabEvents

@@ -38,6 +38,27 @@ struct SystemClockTests {
         #expect(result.status == 0, "\(result.output)\(result.errors)")
     }
 
+    @Test func `a strobe moves the clock back and forth`() async throws {
+        let (status, text) = try await self.run(
+            """
+            schedule: [{at: 1s, fault: clock side1 +1h --strobe 100ms, for: 4s}]
+            expectations: {requiredLogs: [step back 5]}
+            """,
+            beside: """
+                import time
+                last, count = time.time(), 0
+                while True:
+                    now = time.time()
+                    if now < last - 60:
+                        count += 1
+                        print("step back", count, flush=True)
+                    last = now
+                    time.sleep(0.01)
+                """
+        )
+        #expect(status == 0, "\(text)")
+    }
+
     @Test func `a jump that nothing has read is not counted`() async throws {
         let (status, text) = try await self.run(
             "schedule: [{at: 2s, fault: clock side1 +1h, for: 1s}]",

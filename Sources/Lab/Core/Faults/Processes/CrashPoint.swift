@@ -13,6 +13,8 @@ public enum CrashPoint: Hashable, Sendable {
 
     /// The point of a delay on a system, of whose files and functions the lab knows nothing.
     package static let anySync = CrashPoint.file(.sync, pattern: "*")
+    /// One of the functions that the member executes, chosen by the fault's seed.
+    package static let anyFunction = CrashPoint.function("*")
 
     private static let counts = 1...100_000
 
@@ -38,6 +40,7 @@ public enum CrashPoint: Hashable, Sendable {
         } else if parts.count == 1, parts[0].contains(".") {
             self = .function(parts[0], count: count)
         } else if parts.count == 2, parts[0].lowercased() == "call" {
+            guard parts[1] != "*" || count == 1 else { throw error("call:* takes no count") }
             self = .function(parts[1], count: count)
         } else {
             throw error(
@@ -59,7 +62,11 @@ public enum CrashPoint: Hashable, Sendable {
     public var candidates: [CrashPoint] { self.group?.points ?? [self] }
 
     /// How long a fault waits for it, in nanoseconds.
-    public var waitMax: Int64 { self.group == nil ? 30_000_000_000 : 3_000_000_000 }
+    public var waitMax: Int64 {
+        self.group == nil && !self.isAnyFunction ? 30_000_000_000 : 3_000_000_000
+    }
+
+    package var isAnyFunction: Bool { self == .anyFunction }
 
     public var group: CrashPointGroup? { if case .group(let group) = self { group } else { nil } }
 

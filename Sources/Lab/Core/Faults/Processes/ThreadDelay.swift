@@ -30,6 +30,11 @@ public struct ThreadDelay: FaultClass, Hashable {
 }
 
 extension Fault {
+    /// Holds each thread of a member that reaches a point, for so many nanoseconds.
+    package static func delay(_ target: Target, by latency: Int64, at point: CrashPoint) -> Fault {
+        Fault(.delay, ThreadDelay(targets: [target], latency: latency, point: point))
+    }
+
     public var threadDelay: ThreadDelay? { self.rules as? ThreadDelay }
 
     /// The point at which it holds a thread.
@@ -74,16 +79,13 @@ extension FaultKind {
         guard [target].names.count == 1 || [.leader, .any, .trigger].contains(target) else {
             throw words.error("it takes one member: a name, @leader or @any")
         }
-        return Fault(.delay, ThreadDelay(targets: [target], latency: latency, point: point))
+        return .delay(target, by: latency, at: point)
     } draw: { drawing in
         let usual = Int64(drawing.measure) * (drawing.flip ? 10_000_000 : 1_000_000)
-        return Fault(
-            .delay,
-            ThreadDelay(
-                targets: [drawing.victim],
-                latency: drawing.latency(usually: usual),
-                point: drawing.isOnService ? .anySync : .group(.apply)
-            )
+        return .delay(
+            drawing.victim,
+            by: drawing.latency(usually: usual),
+            at: drawing.isOnService ? .anySync : .group(.apply)
         )
     }
 }

@@ -14,6 +14,7 @@ struct FaultDrawing {
     let isOnService: Bool
     /// That of a dense nemesis.
     let failover: Int64?
+    let strobesClocks: Bool
     /// For what only one kind needs.
     var random: SeededRandom
 

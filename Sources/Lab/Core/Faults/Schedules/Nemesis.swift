@@ -56,6 +56,10 @@ public struct Nemesis: Codable, Hashable, Sendable {
     package var logText: String?
     /// Whether it ends by deposing the leader once for each member, if it is dense.
     package var rotatesLeader = false
+    /// Whether half of its clock jumps are strobes.
+    package var strobesClocks = false
+    /// If set, a dense nemesis only replaces leaders, each while one of its threads is held at this point.
+    package var heldPoint: CrashPoint?
 
     public init(
         choices: [Choice],

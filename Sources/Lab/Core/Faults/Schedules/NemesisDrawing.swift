@@ -27,6 +27,9 @@ struct NemesisDrawing {
     }
 
     mutating func steps(length: Int64) -> [ScheduledFault] {
+        if let point = self.nemesis.heldPoint, let failover = self.nemesis.failover {
+            return Self.holds(at: point, failover: failover, until: length - self.nemesis.quiet)
+        }
         let closing = self.rotation(until: length - self.nemesis.quiet)
         let last = closing.first?.at ?? length - self.nemesis.quiet
         var steps = self.reordering(until: last) + closing
@@ -40,6 +43,33 @@ struct NemesisDrawing {
             now += max(1_000_000, self.draw(from: self.nemesis.interval))
         }
         return steps
+    }
+
+    /// A thread of the leader is held, another member takes over, and the thread goes on after the link's heal.
+    private static func holds(
+        at point: CrashPoint,
+        failover: Int64,
+        until last: Int64
+    ) -> [ScheduledFault] {
+        // The lab needs this long to find a function and hold its thread.
+        let lead: Int64 = 700_000_000
+        let hold = lead + 3 * failover
+        return stride(from: failover, through: last - hold, by: Int(hold + failover)).flatMap {
+            [
+                ScheduledFault(
+                    at: $0,
+                    fault: .delay(.leader, by: hold, at: point),
+                    duration: hold,
+                    isOptional: true
+                ),
+                ScheduledFault(
+                    at: $0 + lead,
+                    fault: .isolate(.leader),
+                    duration: 2 * failover,
+                    isOptional: true
+                ),
+            ]
+        }
     }
 
     private mutating func reordering(until last: Int64) -> [ScheduledFault] {
@@ -230,6 +260,7 @@ struct NemesisDrawing {
             measure: measure,
             isOnService: self.nemesis.service != nil,
             failover: self.nemesis.failover,
+            strobesClocks: self.nemesis.strobesClocks,
             random: self.random
         )
         defer { self.random = drawing.random }

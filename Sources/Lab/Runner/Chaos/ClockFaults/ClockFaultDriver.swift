@@ -7,6 +7,7 @@ import Tracing
 actor ClockFaultDriver: FaultDriver {
     private let clock: ClockFault
     private let injector: FaultInjector
+    private let strobe = ClockStrobe()
     private var patcher: Task<Void, any Error>?
     private var isHealed = false
     private var failures: [String: any Error] = [:]
@@ -29,11 +30,13 @@ actor ClockFaultDriver: FaultDriver {
                 try await self.set(
                     member,
                     wallOffset: jump,
-                    monotonicStep: max(0, jump),
+                    monotonicStep: self.clock.monotonicJump,
                     rate: rate
                 )
             } catch { self.failures[member] = error }
         }
+        // Each jump of a strobe reaches new processes.
+        guard self.clock.strobe == nil else { return }
         self.patcher = Task { try await self.patchNewProcesses(of: fault.action.members) }
     }
 
@@ -53,8 +56,9 @@ actor ClockFaultDriver: FaultDriver {
     }
 
     func recheck(_ fault: ActiveFault) async -> [String] {
+        guard self.clock.strobe == nil else { return [] }
         // A new process has the true time until it is patched.
-        await fault.members(throughout: self.injector.limits.starting) {
+        return await fault.members(throughout: self.injector.limits.starting) {
             await self.hasTrueTime($0)
         }.map { "\($0) shows the true time" }
     }
@@ -67,6 +71,7 @@ actor ClockFaultDriver: FaultDriver {
 
     func undo(_ fault: ActiveFault) async throws {
         self.isHealed = true
+        await self.strobe.stop()
         let patching = await self.patcher?.result
         for member in fault.action.members where await self.reading(of: member)?.error != nil {
             try await self.set(member, wallOffset: 0, rate: 1)
@@ -104,8 +109,15 @@ actor ClockFaultDriver: FaultDriver {
         return try? Reading(process: process, clock: clock, error: clock.wallError())
     }
 
+    /// A strobe begins once its first jump is proved.
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
-        await fault.action.members.probeEach { [await self.probe($0, phase)] }
+        let members = fault.action.members
+        let results = await members.probeEach { [await self.probe($0, phase)] }
+        guard phase == .during else { return await results + self.strobe.results }
+        await self.strobe.start(self.clock) { offset in
+            for member in members { try await self.set(member, wallOffset: offset, rate: 1) }
+        }
+        return results
     }
 
     /// Reads the patch back, and during the fault waits for the process to execute it.

@@ -9,7 +9,8 @@ package actor WallClockDriver: FaultDriver {
     /// A process that was forked during a jump has the old offset until the next sweep.
     private static let sweepInterval = Duration.milliseconds(50)
 
-    private let jump: Int64
+    private let fault: ClockFault
+    private let strobe = ClockStrobe()
     private let injector: FaultInjector
     private var sweeper: Task<Void, Never>?
     /// The most processes of each member that had the shifted time at once.
@@ -24,7 +25,7 @@ package actor WallClockDriver: FaultDriver {
 
     package init?(_ fault: Fault, injector: FaultInjector) {
         guard let clock = fault.clock else { return nil }
-        self.jump = clock.jump
+        self.fault = clock
         self.injector = injector
     }
 
@@ -37,7 +38,7 @@ package actor WallClockDriver: FaultDriver {
 
     package func apply(_ fault: ActiveFault) async {
         let members = fault.action.members
-        await self.step(members, to: self.jump)
+        await self.step(members, to: self.fault.jump)
         await self.sweep(members, awaitingReads: true)
         self.sweeper = Task {
             while (try? await Task.sleep(for: Self.sweepInterval)) != nil {
@@ -51,6 +52,7 @@ package actor WallClockDriver: FaultDriver {
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async {
+        await self.strobe.stop()
         self.sweeper?.cancel()
         await self.sweeper?.value
         let members = fault.action.members
@@ -71,7 +73,7 @@ package actor WallClockDriver: FaultDriver {
         return trees.flatMap(\.processes)
     }
 
-    private func step(_ members: [String], to offset: Int64) async {
+    private func step(_ members: [String], to offset: Int64, isStrobe: Bool = false) async {
         let lab = ProcessIdentity.current.pid
         let children = ProcessTable.all().filter { $0.parent == lab }.map(\.pid)
         for member in members {
@@ -83,7 +85,7 @@ package actor WallClockDriver: FaultDriver {
             let processes = await self.processes(of: member).map(\.pid)
             await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
                 DetachedThread.start {
-                    clock.jump(to: offset, in: processes)
+                    clock.jump(to: offset, in: processes, keepsSightings: isStrobe)
                     continuation.resume()
                 }
             }
@@ -115,7 +117,20 @@ package actor WallClockDriver: FaultDriver {
         self.suspects = suspects
     }
 
+    /// A strobe begins once its first jump is proved.
     package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
+        let results = await self.probeMembers(of: fault, phase)
+        guard phase == .during else { return await results + self.strobe.results }
+        await self.strobe.start(self.fault) {
+            await self.step(fault.action.members, to: $0, isStrobe: true)
+        }
+        return results
+    }
+
+    private func probeMembers(
+        of fault: ActiveFault,
+        _ phase: ProbeResult.Phase
+    ) async -> [ProbeResult] {
         await fault.action.members.probeEach { member in
             switch phase {
             case .before: return []
@@ -137,7 +152,8 @@ package actor WallClockDriver: FaultDriver {
     private func proof(for member: String) async -> ProbeResult {
         let name = "clock \(member)"
         let count = max(1, self.reached[member] ?? 0)
-        let seen = "is \(SpanText.print(abs(self.jump))) \(self.jump < 0 ? "behind" : "ahead")"
+        let seen =
+            "is \(SpanText.print(abs(self.fault.jump))) \(self.fault.jump < 0 ? "behind" : "ahead")"
         guard await self.clock(of: member)?.sightings.readers.isEmpty == false else {
             return ProbeResult(
                 phase: .during,

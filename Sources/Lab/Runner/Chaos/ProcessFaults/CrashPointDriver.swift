@@ -55,7 +55,10 @@ package actor CrashPointDriver: FaultDriver {
     /// A group's point may be out of reach under other faults, and then the fault is injected without it.
     package func apply(_ fault: ActiveFault) async throws {
         var random = SeededRandom(seed: ~fault.seed)
-        let found = self.candidates[random.below(self.candidates.count)]
+        let found =
+            self.point.isAnyFunction
+            ? await self.candidates.firstReached(seed: fault.seed)
+            : self.candidates[random.below(self.candidates.count)]
         let point = found.point
         let needsCompaction = self.point.group == .compaction && point.fileCall != nil
         if needsCompaction, await !self.awaitCompaction(after: fault.id) {

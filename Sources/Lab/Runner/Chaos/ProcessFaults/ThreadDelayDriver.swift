@@ -52,7 +52,10 @@ package actor ThreadDelayDriver: FaultDriver {
         }
     }
 
-    package func apply(_ fault: ActiveFault) {
+    package func apply(_ fault: ActiveFault) async {
+        if self.delay.point.isAnyFunction {
+            self.candidates = [await self.candidates.firstReached(seed: fault.seed)]
+        }
         var random = SeededRandom(seed: ~fault.seed)
         var index = random.below(self.candidates.count)
         self.holding = Task {

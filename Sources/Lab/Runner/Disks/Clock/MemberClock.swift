@@ -54,12 +54,12 @@ package final class MemberClock: Sendable {
 
     /// Sets the distance from the true time in nanoseconds, for these processes with their waits and for new ones.
     ///
-    /// It waits for each thread that it has to interrupt.
-    package func jump(to offset: Int64, in processes: [Int32]) {
+    /// It waits for each thread that it has to interrupt. The later jumps of a strobe keep what was sighted.
+    package func jump(to offset: Int64, in processes: [Int32], keepsSightings: Bool = false) {
         let running = self.state.withLock { state in
             let step = offset - state.offset
             (state.offset, state.hasJumped) = (offset, true)
-            if offset != 0 { state.sightings = Sightings(gaps: state.lastingGaps) }
+            if offset != 0, !keepsSightings { state.sightings = Sightings(gaps: state.lastingGaps) }
             // Files get the time of the kernel's last tick.
             state.fileTimes.step(to: offset, at: WallTime.now(CLOCK_REALTIME_COARSE))
             let reached = processes.filter { self.set(offset, in: $0) }

@@ -12,12 +12,17 @@ package struct SearchMemory: Sendable {
     private static let electionsMin = 3
     /// Only the newest count, because the machine's load changes.
     private static let electionsMax = 200
+    /// The runs after which it no longer looks for functions.
+    private static let runsForFunctions = 8
 
     /// The times without a leader that an election ended, in nanoseconds.
     private var elections: [Int64] = []
     private var logLines = LogLineCounts()
     /// Whether a run has ended in which no member gave a digest.
     private(set) var lacksDigests = false
+    /// Whether a thread was held at a function, which needs a compiled program with symbols.
+    private(set) var hasFunctions = false
+    private var runs = 0
 
     package init() {}
 
@@ -26,6 +31,10 @@ package struct SearchMemory: Sendable {
         let times = TimeSamples(of: course).elections.filter(\.isWhole).compactMap(\.bounds.most)
         self.elections = Array((self.elections + times).suffix(Self.electionsMax))
         self.lacksDigests = course.history.events(of: StateDigest.self).isEmpty
+        self.runs += 1
+        self.hasFunctions =
+            self.hasFunctions
+            || course.faults.contains { $0.fault.crashPoint == .anyFunction && !$0.missedItsPoint }
         let phases = course.history.events(of: RunPhase.self)
         guard let start = phases.first(where: { $0.event == .load })?.time,
             let end = phases.first(where: { $0.event == .recovery })?.time, start < end
@@ -40,6 +49,9 @@ package struct SearchMemory: Sendable {
             }
         )
     }
+
+    /// Whether a run should try to hold a thread at a function, to see if that works.
+    var looksForFunctions: Bool { !self.hasFunctions && self.runs < Self.runsForFunctions }
 
     /// The time in which three elections of four have ended, in nanoseconds; nil until it is known.
     package var failover: Int64? {

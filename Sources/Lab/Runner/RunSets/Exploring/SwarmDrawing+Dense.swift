@@ -40,32 +40,67 @@ extension SwarmDrawing {
         nemesis.pace(failover: failover)
         nemesis.service = cluster.plannedService
         nemesis.avoidsLeader = cluster.lacks.contains(.leader)
+        nemesis.strobesClocks = original.steps.contains { $0.fault.clock?.strobe != nil }
         nemesis.reorders =
             self.random.chance(0.35) && possible.contains(.slow) && cluster.replicas.count > 1
             && capabilities.obstacle(to: .reorder(upTo: failover, duplicates: true)) == nil
         nemesis.rotatesLeader =
             !cluster.hasEtcdAPI && self.memory.lacksDigests && possible.contains(.pause)
             && nemesis.avoidsLeader != true && cluster.replicas.count > 1
-        let texts = self.memory.logTexts
-        if self.random.chance(0.35), !texts.isEmpty {
-            nemesis.logText = self.one(of: texts)
-        } else if self.random.chance(0.15), possible.contains(.delay) {
-            nemesis.crashPoints = [nil, nil, .anySync, .file(.write, pattern: "*")]
-        }
+        self.aim(&nemesis, among: possible, on: cluster)
         var experiment = original
         experiment.seed = self.seed
         experiment.isSequential = false
         experiment.duration = Self.length(ofDenseRunWith: failover)
         // The other services may never write, and take no part in a failover.
-        let needsWrites = all.contains(where: \.needsWrites) || nemesis.crashPoints != nil
+        let needsWrites =
+            all.contains(where: \.needsWrites) || nemesis.crashPoints != nil
+            || nemesis.heldPoint != nil
         let members = needsWrites || self.random.chance(0.75) ? cluster.replicas : cluster.members
         let schedule = nemesis.schedule(
             members: members.map(\.name),
             length: experiment.duration,
             seed: self.random.next()
         )
-        experiment.steps = capabilities.possibleSteps(among: schedule.steps)
+        let looksForFunctions = self.memory.looksForFunctions && possible.contains(.delay)
+        let trial = ScheduledFault(
+            at: 0,
+            fault: .delay(.member(members[0].name), by: 10 * Self.millisecond, at: .anyFunction),
+            duration: Self.second / 2,
+            isOptional: true
+        )
+        experiment.steps = capabilities.possibleSteps(
+            among: (looksForFunctions ? [trial] : []) + schedule.steps
+        )
         return experiment
+    }
+
+    /// Aims the faults of some runs at functions, log lines or file calls.
+    private mutating func aim(
+        _ nemesis: inout Nemesis,
+        among possible: [FaultKind],
+        on cluster: ResolvedCluster
+    ) {
+        let texts = self.memory.logTexts
+        let canDepose =
+            possible.contains(.isolate) && nemesis.avoidsLeader != true
+            && cluster.replicas.count > 2
+        if self.random.chance(0.4), self.memory.hasFunctions {
+            if self.random.chance(0.4), canDepose {
+                nemesis.heldPoint = .anyFunction
+            } else {
+                nemesis.choices.append(Nemesis.Choice(.delay, weight: 12))
+                nemesis.crashPoints = [nil, .anyFunction]
+            }
+        } else if self.random.chance(0.35), !texts.isEmpty {
+            nemesis.logText = self.one(of: texts)
+        } else if self.random.chance(0.15), possible.contains(.delay) {
+            if self.random.chance(0.3), canDepose {
+                nemesis.heldPoint = .anySync
+            } else {
+                nemesis.crashPoints = [nil, nil, .anySync, .file(.write, pattern: "*")]
+            }
+        }
     }
 
     /// Thirty failovers, but only eight of a slow system.

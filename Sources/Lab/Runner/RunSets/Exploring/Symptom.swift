@@ -82,17 +82,11 @@ package struct Symptom: Sendable {
             symptom.mayFollow = hasViolation
             symptoms.append(symptom)
         }
+        let crashLogs = violations.flatMap(\.crashLog) + crashes.flatMap(\.log)
         let forbidden = Expectations.recorded(in: course.history)?.expectations.forbiddenLogs ?? []
         for (time, match) in course.history.events(of: LogMatchEvent.self)
         where forbidden.contains(match.text) && isBeforeDamage(time) {
-            let text = match.text.phrase
-            symptoms.append(
-                Symptom(
-                    kind: CheckName.forbiddenLogs.description,
-                    sentence: "\(match.member) logged \(text).",
-                    signature: "logged \(text)"
-                )
-            )
+            symptoms.append(Self.symptom(of: match, crashLogs: crashLogs))
         }
         if damage == nil {
             if symptoms.isEmpty,
@@ -114,6 +108,17 @@ package struct Symptom: Sendable {
         }
         var names: Set<String> = []
         return symptoms.filter { names.insert($0.name).inserted }
+    }
+
+    /// A line in the last words of a crash belongs to that crash.
+    private static func symptom(of match: LogMatchEvent, crashLogs: [String]) -> Symptom {
+        let (text, line) = (match.text.phrase, match.line?.escapedLogLine)
+        return Symptom(
+            kind: CheckName.forbiddenLogs.description,
+            sentence: "\(match.member) logged \(text)\(line.map { ": \($0)" } ?? ".")",
+            signature: "logged \(text)",
+            mayFollow: line.map { line in crashLogs.contains { $0.contains(line) } } ?? false
+        )
     }
 
     /// Whether an operation failed without a fault beside it, so that its command may have left its work half done.
@@ -199,6 +204,13 @@ package struct Symptom: Sendable {
         let frame = lines.lazy.compactMap { $0.prefixMatch(of: /go\.etcd\.io\S*\/(\S+\w)\(/)?.1 }
             .first
         return message + (line.contains("runtime error") ? frame.map { " in \($0)" } ?? "" : "")
+    }
+}
+
+extension ViolationContext {
+    /// The last words of the member, if the violation is a crash.
+    fileprivate var crashLog: [String] {
+        if case .crash(_, let log) = self.finding.feature { log } else { [] }
     }
 }
 
