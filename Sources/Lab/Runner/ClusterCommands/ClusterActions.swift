@@ -53,9 +53,7 @@ package struct ClusterActions: Sendable {
         let client = try await self.directory.runningClient()
         let watch = try await LeaderWatch(client)
         let record =
-            if case .forceNewCluster(let survivor) = request.fault.operation,
-                self.directory.isInstalled
-            {
+            if let survivor = request.fault.survivor, self.directory.isInstalled {
                 try await self.withChanges { changes in
                     try await Rebuild(directory: self.directory).run(
                         from: Rebuild.source(survivor, in: changes.units),

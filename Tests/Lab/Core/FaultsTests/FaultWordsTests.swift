@@ -99,19 +99,19 @@ import Testing
         ),
         (
             "slow n1 n2 0ms",
-            "slow: the latency must be greater than zero, not 0ms; write it as \"slow A B LATENCY[±JITTER]\""
+            "slow: the latency must be greater than zero, not 0ms; write it as \"slow A B LATENCY[±JITTER] [--reorder] [--duplicate]\""
         ),
         (
             "slow n1 n2 80ms±90ms",
-            "slow: the jitter in \"80ms±90ms\" is larger than the latency; write it as \"slow A B LATENCY[±JITTER]\""
+            "slow: the jitter in \"80ms±90ms\" is larger than the latency; write it as \"slow A B LATENCY[±JITTER] [--reorder] [--duplicate]\""
         ),
         (
             "slow n1 n2 ±20ms",
-            "slow: \"±20ms\" is not a latency; write it as \"slow A B LATENCY[±JITTER]\""
+            "slow: \"±20ms\" is not a latency; write it as \"slow A B LATENCY[±JITTER] [--reorder] [--duplicate]\""
         ),
         (
             "slow n1 n2 80ms+-",
-            "slow: \"80ms+-\" is not a latency; write it as \"slow A B LATENCY[±JITTER]\""
+            "slow: \"80ms+-\" is not a latency; write it as \"slow A B LATENCY[±JITTER] [--reorder] [--duplicate]\""
         ),
         (
             "throttle n1 n2 fast",

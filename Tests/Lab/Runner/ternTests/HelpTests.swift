@@ -53,7 +53,7 @@ import Testing
     /// Expects the help of a fault or an operation to list its own options, and no other kind's.
     private func expectOwnOptions(of verb: String, in help: String) {
         let own: [String: Set<Substring>] = [
-            "kill": ["--signal", "--at"], "pause": ["--at"], "clock": ["--rate"],
+            "kill": ["--signal", "--at"], "pause": ["--at"], "clock": ["--rate", "--strobe"],
             "cut": ["--one-way"], "isolate": ["--until"],
             "add": ["--learner", "--force"], "promote": ["--force"], "remove": ["--force"],
             "replace": ["--force"], "upgrade": ["--store", "--binary", "--force"],
@@ -61,10 +61,11 @@ import Testing
             "lossy": ["--one-way"], "downgrade": ["--store", "--binary", "--force"],
             "force-new-cluster": ["--force"], "delay": ["--at"], "slow-disk": ["--file"],
             "full-disk": ["--file"], "failed-sync": ["--file"], "corrupt": ["--file", "--damage"],
-            "power-loss": ["--drop-all"],
+            "power-loss": ["--drop-all"], "slow": ["--reorder", "--duplicate"],
         ]
         let common: Set<Substring> = [
             "--for", "--seed", "--yes", "--cluster", "--output", "--verbose", "--version", "--help",
+            "--dry-run",
         ]
         let listed = help.matches(of: /\n  (?:-\w, )?(--[a-z-]+)/).map(\.1)
         #expect(Set(listed).subtracting(common) == own[verb] ?? [], "\(verb)")

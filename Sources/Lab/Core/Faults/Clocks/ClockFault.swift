@@ -50,6 +50,8 @@ public struct ClockFault: FaultClass, Hashable {
 extension Fault {
     /// Its arguments if it is a clock fault.
     public var clock: ClockFault? { self.rules as? ClockFault }
+
+    package var isStrobe: Bool { self.clock?.strobe != nil }
 }
 
 extension FaultKind {

@@ -48,6 +48,11 @@ extension Fault {
         if case .restore(let file, _) = self.operation { file } else { nil }
     }
 
+    /// The member from whose data it starts a new cluster.
+    package var survivor: Target? {
+        if case .forceNewCluster(let survivor) = self.operation { survivor } else { nil }
+    }
+
     /// The store and the executable that it restarts members on, as far as it names them.
     package var newStore: (kind: String?, binary: String?)? {
         switch self.operation {

@@ -40,7 +40,7 @@ extension FaultRecord {
     /// It then counts like a step that was skipped. Any other fault without effect shows a failure of the lab.
     package var wasLeftOut: Bool {
         let awaitsActivity =
-            self.fault.link?.effect == .reset || self.missedItsPoint
+            self.fault.link != nil && self.fault.isInstant || self.missedItsPoint
             || self.fault.disk != nil && !self.fault.keepsDown
         return self.isOptional == true && self.outcome == .ineffective && awaitsActivity
             && self.probes.allSatisfy { $0.passed || $0.phase == .during } && self.wasIdle

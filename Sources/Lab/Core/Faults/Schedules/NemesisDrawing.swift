@@ -280,6 +280,6 @@ extension Fault {
     /// Whether it makes as much sense on any members, and on several at once, as on its own.
     fileprivate var canHitGroups: Bool {
         if case .around = self.link?.topology { return true }
-        return [.process, .powerLoss, .clock].contains(self.mechanism)
+        return self.mechanism == .process || self.has(.cutsPower) || self.has(.shiftsClocks)
     }
 }

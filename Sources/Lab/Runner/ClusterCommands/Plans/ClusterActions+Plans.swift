@@ -40,7 +40,7 @@ extension ClusterActions {
 
     package func plan(_ request: FaultRequest) async throws -> ChangePlan {
         let fault = request.fault
-        if case .forceNewCluster(let survivor) = fault.operation, self.directory.isInstalled {
+        if let survivor = fault.survivor, self.directory.isInstalled {
             return try await self.planning { _, changes in
                 let source = try Rebuild.source(survivor, in: changes.units)
                 return try await changes.plan([.restore(source, isForced: fault.isForced)])

@@ -40,7 +40,7 @@ extension SwarmDrawing {
         nemesis.pace(failover: failover)
         nemesis.service = cluster.plannedService
         nemesis.avoidsLeader = cluster.lacks.contains(.leader)
-        nemesis.strobesClocks = original.steps.contains { $0.fault.clock?.strobe != nil }
+        nemesis.strobesClocks = original.steps.contains(where: \.fault.isStrobe)
         nemesis.reorders =
             self.random.chance(0.35) && possible.contains(.slow) && cluster.replicas.count > 1
             && capabilities.obstacle(to: .reorder(upTo: failover, duplicates: true)) == nil

@@ -5,6 +5,7 @@ struct StartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "start",
         abstract: "Start stopped members and wait until they serve reads.",
+        usage: "tern start <members> ... [<options>]",
         example: "tern start n2"
     )
 

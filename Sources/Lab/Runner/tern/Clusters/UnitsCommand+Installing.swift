@@ -130,6 +130,7 @@ extension UnitsCommand {
         static let configuration = CommandConfiguration(
             commandName: "uninstall",
             abstract: "Stop an installed cluster and remove its units.",
+            usage: "tern units uninstall <name> [<options>]",
             discussion: """
                 The data stays until tern down --volumes. Units that tern did not render are left \
                 running, and only forgotten.
