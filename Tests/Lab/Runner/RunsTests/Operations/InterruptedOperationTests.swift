@@ -69,13 +69,13 @@ import Testing
             async let resumed = shell.resume()
             let client = shell.directory.client
             let isFirstDone = try await eventually {
-                try shell.record().pendingOperation?.members.first != order[0]
+                try shell.record().pendingOperation?.members.contains(order[0]) != true
             }
             // A stop would be requested at once.
             let isStopped = try await eventually(within: .milliseconds(500)) {
                 let members = try shell.record().pendingOperation?.members
                 let state = try await client.status()[order[1]]?.process.state
-                return members?.first != order[1] || state != .running
+                return members?.contains(order[1]) != true || state != .running
             }
             #expect(isFirstDone && !isStopped)
             try Files.remove(shell.path("hold-\(order[2])"))
