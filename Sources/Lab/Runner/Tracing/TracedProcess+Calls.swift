@@ -10,14 +10,31 @@ extension TracedProcess {
     /// The most memory that is searched, in all and at the end of one mapping.
     private static let searchedBytesMax = 64 << 20
     private static let functionBytesMax = 64 << 10
+    private static let fewFunctions = 200
 
     /// The functions that have left a return address, and those that they call directly, by address.
+    ///
+    /// A large program has run many of them only at its start, so new return addresses are preferred there.
     package func likelyFunctions(in table: any FunctionTable) throws -> [ProgramFunction] {
         let all = table.all.sorted { ($0.address, $0.name) < ($1.address, $1.name) }
         guard let first = all.first, let last = all.last else { return [] }
+        let code = first.address..<last.address + Self.pageBytes
+        let earlier = try self.words(in: code)
+        let likely = self.functions(returningTo: Set(earlier.values), among: all)
+        guard likely.count > Self.fewFunctions else { return likely }
+        Thread.sleep(forTimeInterval: 0.05)
+        let new = try self.words(in: code).filter { earlier[$0.key] != $0.value }
+        let recent = self.functions(returningTo: Set(new.values), among: all)
+        return recent.count > Self.fewFunctions / 2 ? recent : likely
+    }
+
+    private func functions(
+        returningTo addresses: Set<Int>,
+        among all: [ProgramFunction]
+    ) -> [ProgramFunction] {
         let entries = all.map(\.address)
         var callers: Set<Int> = []
-        for word in try self.words(in: first.address..<last.address + Self.pageBytes) {
+        for word in addresses {
             let index = Self.lastIndex(atOrBefore: word, in: entries)
             if entries[index] != word { callers.insert(index) }
         }
@@ -55,9 +72,9 @@ extension TracedProcess {
         }
     }
 
-    /// The values in its anonymous memory that lie in a range.
-    private func words(in range: Range<Int>) throws -> Set<Int> {
-        var (words, budget) = (Set<Int>(), Self.searchedBytesMax)
+    /// The values in its anonymous memory that lie in a range, by their places.
+    private func words(in range: Range<Int>) throws -> [Int: Int] {
+        var (words, budget) = ([Int: Int](), Self.searchedBytesMax)
         // The stacks of threads are shorter than heaps, of which only Go's hold stacks.
         for pages in try self.residentMemory().sorted(by: { $0.count < $1.count })
         where budget > 0 {
@@ -67,7 +84,7 @@ extension TracedProcess {
             data.withUnsafeBytes { bytes in
                 for offset in stride(from: 0, to: bytes.count, by: 8) {
                     let word = bytes.loadUnaligned(fromByteOffset: offset, as: Int.self)
-                    if range.contains(word) { words.insert(word) }
+                    if range.contains(word) { words[pages.lowerBound + offset] = word }
                 }
             }
         }

@@ -71,10 +71,16 @@ struct ClockAndPointTests {
     }
 
     @Test func `a delay finds a function that etcd executes`() async throws {
-        try await Self.withMember("etcd") { shell in
-            let held = try await shell.succeed("delay", "n1", "10ms", "--at", "call:*", "-v").output
-            #expect(held.contains(/a thread was held at \S+\.\S/), "\(held)")
+        let steps = (1...6).map {
+            "  - {at: \($0)s, fault: 'delay n1 5ms --at call:*', for: 500ms, optional: true}\n"
         }
+        let shell = try Shell(
+            experiment: "rate: 100\nduration: 7s\nsequential: true\nschedule:\n\(steps.joined())",
+            cluster: "one"
+        )
+        let result = try await shell.tern("run", "try.yaml", "--store", "etcd", "--out", "run")
+        let history = try Files.readText(shell.path("run/history.jsonl"))
+        #expect(history.contains(/a thread was held at \S+\.\S/), "\(result.output)")
     }
 
     @Test(arguments: ["etcd", "tern"])

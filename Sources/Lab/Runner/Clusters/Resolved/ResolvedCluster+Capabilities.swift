@@ -64,7 +64,8 @@ extension ResolvedCluster {
     /// A program that cannot be read, such as a wrapper script or the command of a system, may lead to any function.
     package func unknownFunction(in faults: [Fault]) -> String? {
         var names: [String] = []
-        for case .function(let name, _)? in faults.map(\.crashPoint) { names.append(name) }
+        let points = faults.compactMap(\.crashPoint).filter { !$0.isAnyFunction }
+        for case .function(let name, _) in points { names.append(name) }
         guard !names.isEmpty, self.hasEtcdAPI, !faults.contains(where: { $0.has(.changesVersion) }),
             let tables = try? self.stores.compactMap({ try GoFunctions(file: $0.binary) })
         else { return nil }

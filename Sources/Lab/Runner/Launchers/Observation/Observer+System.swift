@@ -64,7 +64,7 @@ extension ProcessLauncher {
         observation.digest = output?.applied.map {
             StateDigest(
                 member: member.name,
-                service: group.service.name,
+                service: member.service ?? "",
                 position: $0.position,
                 digest: $0.digest
             )
