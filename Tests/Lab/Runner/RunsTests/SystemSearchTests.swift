@@ -53,9 +53,9 @@ import Verdicts
     }
 
     @Test func `most draws are dense, and the others have a few long faults`() throws {
-        let counts = try self.draws(promises: "failoverTime: 3s", service: "role: [cat]")
+        let counts = try self.draws(promises: "failoverTime: 3s", service: "role: [cat]", seeds: 60)
             .map(\.steps.count)
-        #expect(counts.count { $0 >= 12 } >= 12 && counts.contains { $0 <= 3 }, "\(counts)")
+        #expect(counts.count { $0 >= 12 } >= 40 && counts.contains { $0 <= 3 }, "\(counts)")
     }
 
     @Test func `a search keeps the nemesis of its experiment`() throws {
