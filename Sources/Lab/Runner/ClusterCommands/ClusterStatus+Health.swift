@@ -2,6 +2,9 @@ import Launchers
 package import Supervision
 
 extension ClusterStatus {
+    /// The active alarms, sorted.
+    var alarms: [String] { Set(self.members.flatMap { $0.observation?.alarms ?? [] }).sorted() }
+
     /// The sentences that precede everything else, such as those about two leaders or failing backups.
     var warnings: [String] {
         var warnings = (self.conflicts ?? []) + (self.unitWarnings ?? [])

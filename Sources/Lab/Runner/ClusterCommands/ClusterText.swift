@@ -142,7 +142,7 @@ package enum ClusterText {
         let entrance = self.security(status).map {
             "security: \($0)\n\(isVerbose ? "use it:   \(ClientSettings(of: status).greeting)" : "clients:  tern exec -c \(status.name) -- COMMAND")"
         }
-        let alarms = Set(status.members.flatMap { $0.observation?.alarms ?? [] }).sorted()
+        let alarms = status.alarms
         let places = MemberColumn.table(
             [.member, .peerURL, .dataDirectory],
             status.members,

@@ -401,7 +401,10 @@ package struct ClusterUp: Sendable {
         if cluster.isInstalled == true { try await directory.client.send(.login(SSHLogin.own)) }
         try await self.resumeOperation(of: cluster, in: directory)
         if cluster.protectsData, cluster.usesSystemd {
-            try await self.convergence(of: directory).run()
+            var convergence = self.convergence(of: directory)
+            // Flags may have changed together with the store that understands them.
+            if previous?.stores == cluster.stores { convergence.former = previous }
+            try await convergence.run()
             try await self.healQuotaAlarm(in: directory)
             return
         }

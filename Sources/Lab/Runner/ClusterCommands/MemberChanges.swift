@@ -1,3 +1,4 @@
+import Basics
 import ClusterModel
 import Clusters
 import Faults
@@ -15,6 +16,8 @@ struct MemberChanges {
     var progress: (String) -> Void = { _ in }
     /// Whether `progress` gets the members that are about to start.
     var announcesStarts = false
+    /// The alarms from before a change of settings, any other of which fails it; nil to ignore alarms.
+    var knownAlarms: [String]?
 
     private var client: ControlClient { self.directory.client }
     private var cluster: ResolvedCluster { self.units.cluster }
@@ -108,6 +111,8 @@ struct MemberChanges {
     }
 
     /// Restarts a member, and returns when it is seen to serve with its settings.
+    ///
+    /// - Throws: `SettingsReverted` if it serves only with its former ones, or `ControlError`.
     func restartAndWait(_ step: PlannedStep.Restart) async throws {
         let name = step.member
         let host = self.units.hosts.first { $0.outdatedMembers.contains(name) }
@@ -117,18 +122,30 @@ struct MemberChanges {
         do {
             try await StartedMembers([name], of: self.client).restart(within: self.timeout)
                 .forEach(self.progress)
+            try await self.checkAlarms(afterRestartOf: name)
         } catch let error as ControlError {
             guard step.revertsOnFailure, let host, (try? await self.revert(name, on: host)) == true
             else {
                 throw error
             }
-            throw ControlError("\(error). It serves with its old settings again")
+            throw SettingsReverted(description: "\(error). It serves with its old settings again")
         }
         guard let host, await HostComparison(host.installer).outdatedMembers.contains(name) else {
             return
         }
         throw ControlError(
             "\(name) has started with its old settings again; write its unit with tern up \(self.cluster.name)"
+        )
+    }
+
+    /// A member with too small a quota serves reads, and stops the writes of all.
+    private func checkAlarms(afterRestartOf name: String) async throws {
+        guard let known = self.knownAlarms,
+            let alarm = try await self.client.status().alarms.first(where: { !known.contains($0) })
+        else { return }
+        throw ControlError(
+            "\(name) got its new settings, and the alarm \(alarm) was raised, which lasts until"
+                + " tern exec -c \(self.cluster.name) -- ternctl alarm disarm"
         )
     }
 
@@ -182,6 +199,12 @@ struct MemberChanges {
 /// A goal would leave a cluster without its quorum, and nobody has agreed to that.
 struct ConsentNeeded: Error {
     let members: [String]
+}
+
+/// A member has failed with new settings, and has its old ones back.
+struct SettingsReverted: ExitCoded {
+    let description: String
+    let exitCode: Int32 = 3
 }
 
 extension ControlClient {

@@ -18,6 +18,8 @@ struct Convergence: Sendable {
     /// Whether it also starts the members that an operator has stopped.
     let startsStopped: Bool
     let progress: @Sendable (String) -> Void
+    /// The record that this command has replaced.
+    var former: ResolvedCluster?
 
     private var client: ControlClient { self.directory.client }
 
@@ -101,18 +103,34 @@ struct Convergence: Sendable {
 
     private func restartOutdatedMembers(_ before: UnitStatus) async throws {
         guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
-        let changes = self.changes(try await UnitStatus(of: self.directory))
+        var changes = self.changes(try await UnitStatus(of: self.directory))
         try await pollUntil(within: .seconds(5)) { try await !self.client.status().leader.isEmpty }
+        changes.knownAlarms = try await self.client.status().alarms
         try await changes.reach(.restart(changes.units.hosts.flatMap(\.membersToRestart), .never)) {
-            step in
+            [changes] step in
             self.progress("restarting \(step.member) with its new settings")
-            do { try await changes.restartAndWait(step) } catch let error as ControlError {
+            do { try await changes.restartAndWait(step) } catch let error as SettingsReverted {
+                try await self.revertRecord(of: changes.units.cluster)
+                throw await self.explained(error, ofRestarting: step.member)
+            } catch let error as ControlError {
                 throw await self.explained(error, ofRestarting: step.member)
             }
         }
     }
 
-    private func explained(_ error: ControlError, ofRestarting name: String) async -> ControlError {
+    /// Otherwise the next start of a stopped cluster would give all members the flags with which one has failed.
+    private func revertRecord(of cluster: ResolvedCluster) async throws {
+        guard let reverted = self.former.map(cluster.withFlags(of:)), reverted != cluster else {
+            return
+        }
+        try await self.directory.detachSupervisor()
+        try await self.directory.publish(reverted)
+        let hosts = try await HostComparison.all(of: reverted)
+        try await self.directory.convergeUnits(of: reverted, on: hosts).forEach(self.progress)
+        self.progress("cluster \(cluster.name) keeps its former flags and variables")
+    }
+
+    private func explained(_ error: any Error, ofRestarting name: String) async -> ControlError {
         // The lock expires while this machine is suspended.
         if let units = try? await UnitStatus(of: self.directory), units.isOvertaken {
             return ControlError(
@@ -122,5 +140,23 @@ struct Convergence: Sendable {
         return ControlError(
             "\(error). No further member was changed; correct the cluster file, and apply it again"
         )
+    }
+}
+
+extension ResolvedCluster {
+    /// The same cluster, whose members and entries have the flags and variables that they had in another.
+    fileprivate func withFlags(of former: ResolvedCluster) -> ResolvedCluster {
+        func reverted(_ members: [ResolvedMember], to former: ResolvedCluster) -> [ResolvedMember] {
+            members.map { member in
+                guard let old = former[member.name] else { return member }
+                var member = member
+                (member.extraFlags, member.environment) = (old.extraFlags, old.environment)
+                return member
+            }
+        }
+        var cluster = self
+        cluster.members = reverted(self.members, to: former)
+        cluster.originalMembers = self.originalMembers.map { reverted($0, to: former.original) }
+        return cluster
     }
 }

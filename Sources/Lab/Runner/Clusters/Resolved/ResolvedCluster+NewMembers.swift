@@ -79,7 +79,10 @@ extension ResolvedMember {
     ]
 
     var listenPorts: [Int] {
-        ([self.listenClientURL, self.listenPeerURL] + (self.moreListenClientURLs ?? [])).map(\.port)
+        let further = ["listen-metrics-urls", "listen-client-http-urls"].compactMap(self.setting)
+            .flatMap { $0.split(separator: ",") }.compactMap { try? MemberURL(parsing: String($0)) }
+        let clients = [self.listenClientURL] + (self.moreListenClientURLs ?? [])
+        return (clients + [self.listenPeerURL] + further).map(\.port)
     }
 
     /// The member with only those flags and variables that another member can have too.

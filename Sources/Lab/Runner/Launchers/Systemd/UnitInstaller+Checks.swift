@@ -38,6 +38,14 @@ extension UnitInstaller {
         }
     }
 
+    /// A clause if another server has a port of a member that is not running; otherwise nil.
+    package func obstacleToListening(_ member: ResolvedMember) async throws -> String? {
+        let output = try await self.shell.run(HostSurvey.listPorts, for: "listing the ports in use")
+        return HostSurvey.takenPort(of: member, among: output).map {
+            "port \($0) on \(self.shell.name) is in use; list \(member.name) with other ports in the cluster file, and apply the file"
+        }
+    }
+
     /// The reason why the account of a member could not reach its directories; nil if it can.
     package func obstacleToEntering(_ member: ResolvedMember) async throws -> String? {
         let settings = self.cluster.systemd

@@ -101,6 +101,7 @@ extension ClusterAdmin {
         let installer = UnitInstaller(cluster, on: HostShell(host: host, isUser: false))
         if let obstacle = try await installer.obstacleToStarting(member) { return obstacle }
         if let obstacle = try await installer.obstacleToEntering(member) { return obstacle }
+        if let obstacle = try await installer.obstacleToListening(member) { return obstacle }
         return try await self.obstacleToJoining(member, of: cluster)
     }
 

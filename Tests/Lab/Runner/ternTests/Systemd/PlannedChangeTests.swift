@@ -61,7 +61,10 @@ import Testing
         )
     }
 
-    @Test func `neither an upgrade nor a replacement costs the quorum`() async throws {
+    @Test(arguments: [
+        "restart n1", "upgrade n1 --store tern --binary /srv/patched --yes", "replace n1 --yes",
+    ])
+    func `no change stops a member that the quorum needs`(change: String) async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
                 file ''
@@ -69,10 +72,99 @@ import Testing
                 cp "$(command -v ternd)" /srv/patched
                 exits 0 stop n3
                 pids >before
-                exits 3 upgrade n1 --store tern --binary /srv/patched --yes
-                exits 3 replace n1 --yes
+                exits 3 \#(change)
+                shows 'of 3 voters'
                 pids | diff before -
-                exits 0 start n3
+                """#
+        )
+    }
+
+    @Test func `new peer ports stop no member that the quorum needs`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            hosts "store: {binary: $TERN_ETCD}" >lab.yaml
+            exits 0 units install lab.yaml
+            exits 0 stop n3
+            on_hosts 'pgrep -x etcd' | sort >before
+            sed -i 's/host: host1,/& ports: {peer: 2480},/' lab.yaml
+            exits 64 units install lab.yaml
+            shows 'rebuild the cluster'
+            on_hosts 'pgrep -x etcd' | sort | diff before -
+            """#
+        )
+    }
+
+    @Test func `a takeover stops no member that the quorum needs`() async throws {
+        try await TestBed.system.run(
+            #"""
+            # The first member that has moved goes down when the second is stopped.
+            printf '#!/bin/sh\nsystemctl stop "tern-lab-n*"\n' >/srv/accident && chmod +x /srv/accident
+            url=http://127.0.0.1 port=23790 members=
+            for n in 1 2 3; do
+                cat >/etc/systemd/system/old$n.service <<UNIT
+            [Service]
+            Type=notify
+            ExecStart=$TERN_ETCD --name n$n --data-dir /var/lib/old$n \
+                --initial-cluster n1=$url:$((port + 11)),n2=$url:$((port + 12)),n3=$url:$((port + 13)) \
+                --listen-client-urls $url:$((port + n)) --advertise-client-urls $url:$((port + n)) \
+                --listen-peer-urls $url:$((port + 10 + n)) --initial-advertise-peer-urls $url:$((port + 10 + n))
+            ExecStopPost=/srv/accident
+            UNIT
+                members+="{name: n$n, unit: old$n, ports: {client: $((port + n)), peer: $((port + 10 + n))}}, "
+            done
+            systemctl daemon-reload && systemctl start old{1,2,3}
+            cluster "members: [${members%, }]" >lab.yaml
+            exits 3 units install lab.yaml --take-over --yes
+            shows 'only 1 of 3 voters would serve'
+            [ "$(systemctl is-active old{1,2,3} | grep -c ^active)" = 1 ]
+            """#
+        )
+    }
+
+    @Test func `a new member gets no port that is in use`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            hosts "store: {binary: $TERN_ETCD, flags: {listen-metrics-urls: 'http://0.0.0.0:2381'}}" >lab.yaml
+            exits 0 units install lab.yaml
+            ssh host1 "systemd-run -u other $TERN_ETCD --data-dir /srv/other --listen-peer-urls http://127.0.0.1:2390 \
+                --listen-client-urls http://10.77.0.1:2382 --advertise-client-urls http://10.77.0.1:2382"
+            await ternctl --endpoints 10.77.0.1:2382 endpoint health
+            exits 64 add n4 --yes
+            shows 'port 2382 on host1 is in use'
+            ssh host1 systemctl stop other
+            exits 0 add n4 --yes
+            """#
+        )
+    }
+
+    @Test func `settings that raise an alarm are taken back, also for the next start`() async throws
+    {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml
+                client() { tern exec -c lab -- ternctl "$@"; }
+                head -c 1000000 /dev/zero | tr '\0' x | client put big
+                while [ ! -e enough ]; do client put key value || true; done >/dev/null 2>&1 &
+                file 'flags: {quota-backend-bytes: 500000}'
+                exits 3 units install lab.yaml
+                shows 'the alarm NOSPACE was raised'
+                touch enough && wait $!
+                client alarm disarm
+                exits 0 down lab
+                exits 0 up lab
+                if grep quota $units/tern-lab-n*; then false; fi
+                client put key value
+                """#
+        )
+    }
+
+    @Test func `a member that fails on a new program returns to its former one`() async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml
+                cp "$(command -v ternd)" /srv/patched
 
                 # It passes the checks, and fails on a member's data.
                 printf '#!/bin/sh\n[ -z "$NOTIFY_SOCKET" ] || exit 1\nexec /srv/patched "$@"\n' >/srv/broken
