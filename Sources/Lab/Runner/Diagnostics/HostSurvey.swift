@@ -20,10 +20,6 @@ package struct HostSurvey: Sendable {
         package var isInstalled: Bool { !self.path.isEmpty && !self.path.hasPrefix("/run/") }
     }
 
-    /// The command that prints the ports on which a host listens, in hexadecimal.
-    static let listPorts =
-        #"awk '$4 == "0A" { sub(/.*:/, "", $2); printf "%s ", $2 }' /proc/net/tcp*"#
-
     let cluster: ResolvedCluster
     let shell: HostShell
     /// The reason why the host could not be examined.
@@ -89,7 +85,7 @@ package struct HostSurvey: Sendable {
             done
             echo "account=$(id -u \(ShellWord.quoted(cluster.systemd.user ?? "root")) 2>/dev/null)"
             echo "addresses=$(awk '/32 host/ { print last } { last = $2 }' /proc/net/fib_trie | sort -u | xargs)"
-            echo "listeners=$(\(Self.listPorts))"
+            echo "listeners=$(\(ListeningPorts.command))"
             """
         let own = members.map { member in
             let show =
@@ -260,16 +256,10 @@ package struct HostSurvey: Sendable {
         ]
     }
 
-    /// The first port of a member that is in the output of `listPorts`.
-    static func takenPort(of member: ResolvedMember, among listeners: String) -> Int? {
-        let taken = listeners.split(separator: " ").map { Int($0, radix: 16) }
-        return [member.listenClientURL.port, member.listenPeerURL.port].first(where: taken.contains)
-    }
-
     /// Another server on a member's port would get the lab's requests.
     private func ports(of unit: Unit) -> [Doctor.Finding] {
         guard !unit.isActive,
-            let port = Self.takenPort(of: unit.member, among: self.facts["listeners"] ?? "")
+            let port = ListeningPorts(self.facts["listeners"] ?? "").first(of: unit.member)
         else { return [] }
         let advice =
             "stop that server, set other ports, or name its unit with the member key unit, as tern units install --take-over needs"

@@ -40,8 +40,11 @@ extension UnitInstaller {
 
     /// A clause if another server has a port of a member that is not running; otherwise nil.
     package func obstacleToListening(_ member: ResolvedMember) async throws -> String? {
-        let output = try await self.shell.run(HostSurvey.listPorts, for: "listing the ports in use")
-        return HostSurvey.takenPort(of: member, among: output).map {
+        let output = try await self.shell.run(
+            ListeningPorts.command,
+            for: "listing the ports in use"
+        )
+        return ListeningPorts(output).first(of: member).map {
             "port \($0) on \(self.shell.name) is in use; list \(member.name) with other ports in the cluster file, and apply the file"
         }
     }
