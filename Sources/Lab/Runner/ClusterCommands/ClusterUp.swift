@@ -389,16 +389,10 @@ package struct ClusterUp: Sendable {
         if !cluster.componentNames.isEmpty {
             self.progress("starting \(cluster.componentNames.joined(separator: ", "))")
         }
-        let supervisor = try await SupervisorProcess.start(
-            in: directory,
-            ownership: .detached,
-            owner: self.request.owner,
-            reservation: reservation,
-            executable: self.request.executable
-        )
+        let supervisor = try await self.startSupervisor(in: directory, reservation)
         defer { withExtendedLifetime(supervisor) {} }
         // Otherwise it would end with another command's look.
-        if cluster.isInstalled == true { try await directory.client.send(.login(SSHLogin.own)) }
+        if cluster.isInstalled == true { _ = try await directory.runningClient() }
         try await self.resumeOperation(of: cluster, in: directory)
         if cluster.protectsData, cluster.usesSystemd {
             var convergence = self.convergence(of: directory)
@@ -419,6 +413,27 @@ package struct ClusterUp: Sendable {
             try await self.convergence(of: directory).run()
         } else if cluster.backups != nil {
             try await directory.client.send(.startBackups)
+        }
+    }
+
+    /// Nil if another command, such as a health check, has started one for the new record first.
+    private func startSupervisor(
+        in directory: ClusterDirectory,
+        _ reservation: PortReservation?
+    ) async throws -> SupervisorProcess? {
+        // One that another command has started meanwhile may have the former record.
+        if directory.isInstalled { try await directory.detachSupervisor() }
+        do {
+            return try await SupervisorProcess.start(
+                in: directory,
+                ownership: .detached,
+                owner: self.request.owner,
+                reservation: reservation,
+                executable: self.request.executable
+            )
+        } catch  where directory.isInstalled {
+            _ = try await directory.runningClient()
+            return nil
         }
     }
 

@@ -123,8 +123,8 @@ struct Convergence: Sendable {
         guard let reverted = self.former.map(cluster.withFlags(of:)), reverted != cluster else {
             return
         }
-        try await self.directory.detachSupervisor()
         try await self.directory.publish(reverted)
+        try await self.directory.detachSupervisor()
         let hosts = try await HostComparison.all(of: reverted)
         try await self.directory.convergeUnits(of: reverted, on: hosts).forEach(self.progress)
         self.progress("cluster \(cluster.name) keeps its former flags and variables")

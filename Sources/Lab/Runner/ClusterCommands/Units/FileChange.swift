@@ -44,7 +44,7 @@ struct FileChange: Sendable {
                     throw ControlError("\(override); nothing was changed", exitCode: 64)
                 }
                 try await self.checkIsSameMachine(before, member, on: shell)
-                try await self.checkDataHasMoved(from: before, to: member, on: shell)
+                try await self.checkDataHasMoved(from: before, to: member, on: shell, among: hosts)
                 if let obstacle = try await UnitInstaller(self.new, on: shell).obstacleToStarting(
                     member
                 ) {
@@ -129,8 +129,16 @@ struct FileChange: Sendable {
     private func checkDataHasMoved(
         from before: ResolvedMember,
         to member: ResolvedMember,
-        on shell: HostShell
+        on shell: HostShell,
+        among hosts: [HostComparison]
     ) async throws {
+        let running = hosts.flatMap(\.runningMembers)
+        let down = self.old.voters.map(\.name).filter { $0 != member.name && !running.contains($0) }
+        // The name of the cluster in the stop is consent to end the quorum.
+        let needsOthers =
+            !down.isEmpty && running.contains(member.name)
+            && !self.old.hasQuorum(without: down + [member.name])
+        let start = needsOthers ? " tern up \(self.new.name), then" : ""
         let moves = [
             ("\(before.dataDirectory)/member", "\(member.dataDirectory)/member"),
             (
@@ -142,7 +150,7 @@ struct FileChange: Sendable {
             let isSame = (try? await shell.run("test", [source, "-ef", destination])) != nil
             guard !isSame, try await shell.exists(source) else { continue }
             throw ControlError(
-                "\(member.name) has its data in \(source) on \(shell.name); keep that directory, or run"
+                "\(member.name) has its data in \(source) on \(shell.name); keep that directory, or run\(start)"
                     + " tern stop \(member.name) -c \(self.new.name) and move it to \(destination) first",
                 exitCode: 64
             )

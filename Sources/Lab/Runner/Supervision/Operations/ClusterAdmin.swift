@@ -211,12 +211,14 @@ package struct ClusterAdmin: Sendable {
         await self.roster.show("waiting for \(member.name) to catch up")
         var starts = 0
         var target: UInt64?
+        let restarts = try? await self.host.snapshot(of: member.name).restarts
         return try await self.retry(
             "get \(member.name) to catch up",
             within: Self.transferLimit + self.clients.access.cluster.extraTime,
             receiver: member
         ) {
             try await self.startIfDown(member.name, starts: &starts)
+            if let restarts { try await self.checkExits(of: member.name, since: restarts) }
             try await prepare()
             if target == nil {
                 target = try await self.clients.status(of: self.leader().member).raftIndex
@@ -232,6 +234,14 @@ package struct ClusterAdmin: Sendable {
             let seen = self.roster.observer.observation(of: member.name)
             return seen?.isReachable == true && seen?.appliedIndex ?? 0 >= target ? status : nil
         }
+    }
+
+    /// Throws if a restart policy keeps starting a member that only exits; in a run, a fault may be the cause.
+    private func checkExits(of name: String, since restarts: Int) async throws {
+        guard !self.isOwnedByRun, await !self.isUnderFault,
+            try await self.host.snapshot(of: name).restarts - restarts >= ClusterReadiness.exitsMax
+        else { return }
+        throw try await self.startFailure(of: name)
     }
 
     /// Starts a member that has no process, and throws when it has used up its starts.

@@ -175,9 +175,12 @@ extension OperationDriver {
         if cluster.backups != nil, (try? await LocalFiles().run("test", comparison)) != nil {
             return "it would write among the timer's backups; use @latest, or another directory"
         }
-        if Files.size(target) ?? 0 > 0, await !self.admin.isBackup(file) {
+        if let size = Files.size(target), size > 0 {
             _ = try Ternctl.path()
-            return "\(path) exists, and is not a backup; choose another file"
+            // A member's own database is a whole number of pages. A snapshot ends with a SHA-256 hash.
+            guard size % 512 == 32, await self.admin.isBackup(file) else {
+                return "\(path) exists, and is not a backup; choose another file"
+            }
         }
         return Files.isDirectory(Files.parent(of: path))
             ? nil : "there is no directory \(Files.parent(of: path))"

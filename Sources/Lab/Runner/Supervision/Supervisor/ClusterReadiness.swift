@@ -16,7 +16,7 @@ package struct ClusterReadiness: Sendable {
     /// How long members may take unless somebody says otherwise.
     package static let usualLimit = Duration.seconds(60)
     /// How often a member may end that its unit starts again: once may be an accident.
-    private static let exitsMax = 3
+    static let exitsMax = 3
 
     private let client: ControlClient
 

@@ -24,7 +24,13 @@ import Testing
                 [ ! -e state/tern/clusters/lab ]
                 exits 0 units install lab.yaml
                 exits 0 backup saved.db --yes
+                head -c -32 saved.db >member.db
+                exits 64 backup member.db --yes
+                shows 'is not a backup'
                 exits 0 stop n3
+                cluster 'store: {kind: tern}' 'members: [{name: n1, dataDirectory: /srv/new}, {name: n2}, {name: n3}]' >moved.yaml
+                exits 64 units install moved.yaml --dry-run
+                shows 'run tern up lab, then tern stop n1'
                 leave
                 state >before
 
@@ -145,6 +151,7 @@ import Testing
                 exits 0 units install lab.yaml
                 client() { tern exec -c lab -- ternctl "$@"; }
                 head -c 1000000 /dev/zero | tr '\0' x | client put big
+                # Each of these commands starts a supervisor if there is none.
                 while [ ! -e enough ]; do client put key value || true; done >/dev/null 2>&1 &
                 file 'flags: {quota-backend-bytes: 500000}'
                 exits 3 units install lab.yaml
@@ -170,7 +177,7 @@ import Testing
                 printf '#!/bin/sh\n[ -z "$NOTIFY_SOCKET" ] || exit 1\nexec /srv/patched "$@"\n' >/srv/broken
                 chmod +x /srv/broken
                 exits 3 upgrade @all --store tern --binary /srv/broken --yes
-                shows 'serves on .*ternd again'
+                shows 'exits with .*serves on .*ternd again'
                 if grep broken $units/tern-lab-n*; then false; fi
                 await exits 0 status --check
                 """#
