@@ -14,6 +14,12 @@ package enum Remedy: Sendable, Hashable {
         guard cluster.members.contains(where: { $0.isHostReachable && $0.role != .dependency }),
             let first = (lost + empty).first
         else { return nil }
+        // Members that serve on from deleted files still make a quorum.
+        if lost.isEmpty, cluster.voters.allSatisfy(\.service.serves),
+            cluster.hasRoom(toLose: [first])
+        {
+            return .replace(first, afterRemoving: [])
+        }
         let remaining = cluster.voters.count { !$0.isLost && !$0.lacksData }
         guard cluster.isMajority(remaining) else { return self.withoutQuorum(in: cluster) }
         return lost.isEmpty

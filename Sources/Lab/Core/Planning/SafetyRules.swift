@@ -76,6 +76,11 @@ extension ObservedCluster {
         if let shortfall = next.shortfall(without: joins ? [name] : []) {
             return .quorum(member: name, shortfall)
         }
+        // Members serve on from deleted files, but keep no copy of the data that is about to go.
+        if self[name]?.lacksData == false, change != .promote(name) {
+            next.change(self.members.filter(\.lacksData).map(\.name)) { $0.service = .down }
+            if next.shortfall(without: joins ? [name] : []) != nil { return .loss }
+        }
         return joins ? self.obstacleToJoining(name) : nil
     }
 

@@ -38,6 +38,18 @@ import Testing
         #expect(user.cluster.elections == 2)
     }
 
+    @Test func `members that serve from deleted files are no copy of the data`() {
+        var cluster = ModelCluster(size: 3).observation
+        cluster.change(["n2", "n3"]) { $0.lacksData = true }
+        func decision(_ change: MembershipChange) -> Decision {
+            Planner.next(towards: .changeMembers(change, isForced: false), in: cluster, after: [])
+        }
+        #expect(decision(.remove("n1")) == .refuse(.loss))
+        #expect(decision(.replace("n1")) == .refuse(.loss))
+        #expect(Remedy.forLoss(in: cluster) == .replace("n2", afterRemoving: []))
+        #expect(decision(.replace("n2")) == .perform(.changeMembers(.replace("n2"))))
+    }
+
     @Test func `only a member that may serve again is worth a wait`() {
         var cluster = ModelCluster(size: 3)
         func decision() -> Decision {
@@ -169,7 +181,7 @@ import Testing
 
     @Test func `the survivor with the longest log is chosen`() {
         var cluster = ModelCluster(size: 5).observation
-        cluster.change(["n1", "n2", "n3"]) { $0.lacksData = true }
+        cluster.change(["n1", "n2", "n3"]) { ($0.lacksData, $0.service) = (true, .down) }
         for (longer, shorter) in [("n4", "n5"), ("n5", "n4")] {
             cluster.change([longer]) { $0.logIndex = 9 }
             cluster.change([shorter]) { $0.logIndex = 8 }

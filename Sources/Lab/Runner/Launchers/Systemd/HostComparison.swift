@@ -24,6 +24,8 @@ package struct HostComparison: Sendable {
     private(set) var unknownChange: String?
     /// The units that exist, and should not.
     private(set) var obsoleteUnits: [String] = []
+    /// Those of them in which a former member still runs.
+    private var obsoleteMembers: [String] = []
     /// Whether an installed cluster would not start at boot.
     private(set) var isDisabled = false
     /// The running members that started with other settings.
@@ -96,6 +98,10 @@ package struct HostComparison: Sendable {
         self.lockHolder = recorded["holder"]
         self.obsoleteUnits = installer.unwantedUnits.filter {
             state[$0].file != nil || state[$0].hasProcess
+        }
+        let backupUnits = [cluster.backupServiceName, cluster.backupTimerName]
+        self.obsoleteMembers = self.obsoleteUnits.filter {
+            state[$0].hasProcess && !backupUnits.contains($0) && $0 != cluster.targetName
         }
         guard !installer.isFormer else { return }
         self.isDisabled =
@@ -263,7 +269,9 @@ package struct HostComparison: Sendable {
             "\($0) on \(host) is missing or was changed; write it again with tern up \(name)"
         }
         warnings += self.obsoleteUnits.map {
-            "\($0) on \(host) no longer belongs to the cluster; remove it with tern up \(name)"
+            let risk = self.obsoleteMembers.contains($0) ? ", but runs and may serve old data" : ""
+            return
+                "\($0) on \(host) no longer belongs to the cluster\(risk); remove it with tern up \(name)"
         }
         if self.isDisabled {
             warnings.append(

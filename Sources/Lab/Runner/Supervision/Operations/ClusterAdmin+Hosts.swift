@@ -33,16 +33,16 @@ extension ClusterAdmin {
         return UnitInstaller(await self.roster.cluster, on: shell)
     }
 
-    /// Finds the hosts that cannot be reached now, and corrects the unit files on the others.
+    /// Examines the hosts, and corrects the unit files on those that can be reached.
     ///
     /// A host that has returned may lack changes, and may still run a member that was removed.
-    func prepareHosts() async throws -> (lost: [String], changes: [ProbeResult]) {
+    func prepareHosts() async throws -> (hosts: [HostComparison], changes: [ProbeResult]) {
         guard !self.isOwnedByRun else { return ([], []) }
         let cluster = await self.roster.cluster
         let hosts = try await HostComparison.all(of: cluster)
         await self.roster.launchers.systemd?.noteLostHosts(hosts.lostHosts)
         let changes = try await self.roster.directory.convergeUnits(of: cluster, on: hosts)
-        return (hosts.lostHosts, changes.map { .result("tern", $0) })
+        return (hosts, changes.map { .result("tern", $0) })
     }
 
     /// Gives every host with a member its timer, and takes it from every other host.

@@ -17,8 +17,9 @@ extension OperationDriver {
         // The first record of a cluster that release 0.5.0 has installed must agree with its units.
         let needsRecord = cluster.keepsRecord && self.admin.roster.directory.cachedRecord == nil
         if writesFiles || needsRecord && fault.needsHostLock {
-            let (lost, changes) = try await self.admin.prepareHosts()
-            self.hosts = (lost, self.hosts.changes + changes)
+            let (found, changes) = try await self.admin.prepareHosts()
+            self.note(found)
+            self.hosts.changes += changes
         }
         // A refusal must not hide the repairs.
         let repairs = self.hosts.changes.map { "note: \($0.detail)\n" }.joined()
@@ -35,8 +36,13 @@ extension OperationDriver {
     func plan(_ fault: Fault, _ action: FaultAction) async throws -> [PlannedStep] {
         let cluster = await self.admin.roster.cluster
         try await self.checkIsNotBusy(cluster, for: fault)
-        self.hosts.lost = try await HostComparison.all(of: cluster, isBrief: true).lostHosts
+        self.note(try await HostComparison.all(of: cluster, isBrief: true))
         return try await self.checkIsPossible(fault, action, in: cluster)
+    }
+
+    private func note(_ hosts: [HostComparison]) {
+        self.hosts.lost = hosts.lostHosts
+        self.emptyMembers = hosts.flatMap(\.emptyMembers)
     }
 
     private func checkIsPossible(

@@ -11,13 +11,16 @@ extension OperationDriver {
     /// Returns the steps of the whole operation, and throws if the planner would refuse any of them.
     func askPlanner(about fault: Fault, on members: [String]) async throws -> [PlannedStep] {
         guard let goal = await self.goal(on: members) else { return [] }
-        let observation = await self.admin.observationWithFaults(lostHosts: self.hosts.lost)
+        var observation = await self.admin.observationWithFaults(lostHosts: self.hosts.lost)
+        observation.change(self.emptyMembers) { $0.lacksData = true }
         let plan = Plan(towards: [goal], from: observation)
         switch plan.refusal {
         case nil: break
         case let refusal? where fault.kind == .restore:
             let reason = await self.admin.roster.cluster.text(of: refusal, in: observation)
             throw ControlError("cannot restore: \(reason)")
+        case .loss?:
+            throw ControlError(await self.admin.roster.cluster.text(of: .loss, in: observation))
         case let refusal?:
             let reason = await self.admin.text(of: refusal)
             throw FaultNotReady("\(reason); \(await self.advice(for: fault))")

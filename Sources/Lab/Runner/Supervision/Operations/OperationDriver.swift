@@ -16,6 +16,8 @@ actor OperationDriver: FaultDriver {
     var store: MemberStore?
     /// The hosts that the checks could not reach, and what they corrected on the others.
     var hosts: (lost: [String], changes: [ProbeResult]) = ([], [])
+    /// The members whose data the checks did not find.
+    var emptyMembers: [String] = []
     /// The planner's only step for this operation; nil for a rolling one, and where the planner has no part.
     var plannedStep: LoggedStep?
     private var results: [ProbeResult] = []

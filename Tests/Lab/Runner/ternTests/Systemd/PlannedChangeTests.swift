@@ -85,6 +85,21 @@ import Testing
         )
     }
 
+    @Test func `the last member with data is not removed`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            hosts "store: {binary: $TERN_ETCD}" >lab.yaml
+            exits 0 units install lab.yaml
+            for n in 2 3; do ssh host$n rm -r /var/lib/etcd/member; done
+            exits 3 remove n1 --yes
+            shows 'run tern replace n2'
+            exits 0 replace n2 --yes
+            exits 0 replace n3 --yes
+            await exits 0 status --check
+            """#
+        )
+    }
+
     @Test func `new peer ports stop no member that the quorum needs`() async throws {
         try await TestBed.hosts.run(
             #"""
