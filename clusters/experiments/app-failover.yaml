@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# For a program that elects a leader or holds a lock. Its holder is paused, cut off, killed and paused
-# again, each time for longer than its lease. Then all instances lose their leases, and the store its leader.
+# For a program that elects a leader or holds a lock. Its holder is paused, cut off and killed. Then all
+# instances are paused, and the next holder too, so that a standby must have recovered. Last, the store
+# loses its leader. With --election, each fault on the program outlasts its lease.
 #     tern run app-failover --election /my/leader -- ./my-service
 apiVersion: tern/v1
 kind: Experiment
@@ -17,8 +18,8 @@ schedule:
   - {at: 2s, fault: "pause @holder", for: lease}
   - {at: 8s, fault: "isolate @holder", for: lease}
   - {at: 14s, fault: "kill @holder", for: lease}
-  - {at: 20s, fault: "pause @holder", for: lease}
-  - {at: 26s, fault: "pause @apps", for: lease}
+  - {at: 20s, fault: "pause @apps", for: lease}
+  - {at: 26s, fault: "pause @holder", for: lease}
   - {at: 32s, fault: "kill @leader", for: 3s}
 expectations:
   linearizable: true

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Acceptance checks of applications that elect a leader through etcd. The programs are in elected/.
 
-    mistakes  Each of four mistakes fails a shipped experiment, with leases of 2 s and 15 s, and is named.
+    mistakes  Each of five mistakes fails a shipped experiment, with leases of 2 s and 15 s, and is named.
     twin      The same application without a mistake holds, with and without lines for the lab.
     others    The logs of etcdctl elect, Patroni and python-etcd3's lock lie within the bounds of the takeovers.
 
@@ -132,6 +132,7 @@ def mistakes() -> Iterator[Trial]:
     for mistake, experiment, lines, symptom in [
         ("no-lease", "app-failover", "", "has no lease"),
         ("no-campaign", "app-failover", "", "no instance campaigned again"),
+        ("no-standby", "app-failover", "", "after pause @holder.*no instance campaigned again"),
         ("no-resume", "app-recovery", "--lines", "/settings/"),
         ("no-fencing", "app-failover", "--lines", "acted on .* after the later holder"),
     ]:

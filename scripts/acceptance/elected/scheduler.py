@@ -21,7 +21,7 @@ CHANNEL = [("grpc.keepalive_time_ms", 6000), ("grpc.keepalive_timeout_ms", 2000)
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--lease", type=int, required=True, help="in seconds")
-parser.add_argument("--mistake", choices=["no-lease", "no-campaign", "no-resume", "no-fencing"])
+parser.add_argument("--mistake", choices=["no-lease", "no-campaign", "no-standby", "no-resume", "no-fencing"])
 parser.add_argument("--lines", action="store_true", help="print lines for the lab")
 OPTIONS = parser.parse_args()
 
@@ -44,11 +44,15 @@ def put_if(etcd: etcd3.Etcd3Client, conditions: list[object], key: str, lease: i
 
 def campaign(members: Iterator[etcd3.Etcd3Client]) -> tuple[int, int]:
     """Returns the lease and the fencing token when this instance is elected."""
+    session = None
     while True:
         etcd = next(members)
         try:
+            if OPTIONS.mistake == "no-standby":  # It waits with one lease, and never notices that it has expired.
+                session = session or etcd.lease(OPTIONS.lease).id
+                list(etcd.refresh_lease(session))
             if etcd.get(KEY)[0] is None:
-                lease = etcd.lease(OPTIONS.lease).id
+                lease = session or etcd.lease(OPTIONS.lease).id
                 attached = None if OPTIONS.mistake == "no-lease" else lease
                 if token := put_if(etcd, [etcd.transactions.create(KEY) == 0], KEY, attached):
                     return lease, token
