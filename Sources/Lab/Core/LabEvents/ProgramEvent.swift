@@ -17,7 +17,7 @@ package struct ProgramEvent: RunEvent, Hashable {
         case claim, act, release, note
         /// The value that the program believes a key to have, and a key that it keeps in the store.
         case value, registered
-        /// A line for the lab with invalid arguments, or one that is joined to other text.
+        /// Any other line with `tern:`. It may be a piece of a line for the lab, so no violation may rest on a missing one.
         case malformed
         /// An empty line after one for the lab, as when another thread has written before its line feed.
         case emptyLine
@@ -53,10 +53,11 @@ package struct ProgramEvent: RunEvent, Hashable {
     /// Parses a line of output; nil if it is not addressed to the lab.
     package init?(line: String, of instance: String, at time: Int64) {
         let words = Self.words(of: line)
+        guard words.contains(where: Self.isMarked) else { return nil }
         let reports = Self.reports(among: words)
-        guard let (position, kind) = reports.first else { return nil }
-        guard reports.count == 1, position == 0, words[0].lowercased() == "tern:" else {
-            guard reports.contains(where: { $0.kind != .note }) else { return nil }
+        guard let (position, kind) = reports.first, reports.count == 1, position == 0,
+            words[0].lowercased() == "tern:"
+        else {
             self.init(.malformed, of: instance, at: time, text: words.joined(separator: " "))
             return
         }
@@ -74,13 +75,24 @@ package struct ProgramEvent: RunEvent, Hashable {
         line.split { $0.isWhitespace || $0 == "\u{FEFF}" }
     }
 
-    /// The places at which a line for the lab begins.
+    /// Whether a word has the `tern:` with which a line for the lab begins.
     ///
-    /// One in a call is source code, as in a stack trace. "pattern:" is the one common word that ends alike.
+    /// A string in an open call is source code, as in a stack trace. "pattern:" is the one common word that ends alike.
+    private static func isMarked(_ word: Substring) -> Bool {
+        guard word.utf8.contains(UInt8(ascii: ":")) else { return false }
+        let word = word.lowercased()
+        return word.ranges(of: "tern:").contains { mark in
+            let before = word[..<mark.lowerBound]
+            let open = before.reversed().prefix { $0 != ")" }
+            let isCode = open.contains { $0 == "(" } && open.contains { "\"'`".contains($0) }
+            return !isCode && !before.hasSuffix("pat")
+        }
+    }
+
+    /// The places at which `tern:` is followed by the kind of a line for the lab.
     private static func reports(among words: [Substring]) -> [(position: Int, kind: Kind)] {
         words.indices.dropLast().compactMap { position in
-            let word = words[position].lowercased()
-            guard word.hasSuffix("tern:"), !word.hasSuffix("pattern:"), !word.contains("("),
+            guard words[position].lowercased().hasSuffix("tern:"), Self.isMarked(words[position]),
                 let kind = Kind(rawValue: words[position + 1].lowercased()),
                 [.claim, .act, .release, .note, .value, .registered].contains(kind)
             else { return nil }
@@ -88,8 +100,8 @@ package struct ProgramEvent: RunEvent, Hashable {
         }
     }
 
-    /// Whether it is a malformed line that may stand for a line of one of these kinds.
-    package func mayHide(_ kinds: [Kind]) -> Bool {
+    /// Whether it is a malformed line that names one of these kinds, so that their check cannot hold either.
+    package func names(_ kinds: [Kind]) -> Bool {
         self.kind == .malformed
             && Self.reports(among: Self.words(of: self.text)).contains { kinds.contains($0.kind) }
     }
@@ -99,7 +111,9 @@ package struct ProgramEvent: RunEvent, Hashable {
         let line = self.kind == .malformed ? self.text : "tern: \(self.kind.rawValue) \(self.text)"
         let problem =
             self.kind == .malformed ? "the lab cannot read" : "may be joined to other output"
-        return "\(self.instance) printed \"\(line.prefix(200))\", which \(problem)."
+        let mark = line.firstRange(of: "tern:")?.lowerBound ?? line.startIndex
+        let excerpt = "\(line[..<mark].suffix(60))\(line[mark...].prefix(200))"
+        return "\(self.instance) printed \"\(excerpt)\", which \(problem)."
             + " Print each such line alone, in one write, with only its documented words."
     }
 
@@ -133,7 +147,10 @@ package struct ProgramEvent: RunEvent, Hashable {
     package var value: String { String(self.text.drop { $0 != " " }.dropFirst()) }
 
     /// Whether a run has so many of its kind that reports do not list them.
-    package var isFrequent: Bool { [.act, .value, .emptyLine].contains(self.kind) }
+    package var isFrequent: Bool {
+        [.act, .value, .emptyLine].contains(self.kind)
+            || self.kind == .malformed && Self.reports(among: Self.words(of: self.text)).isEmpty
+    }
 
     package var endsProcess: Bool { [.exited, .restarting, .stopped, .killed].contains(self.kind) }
 

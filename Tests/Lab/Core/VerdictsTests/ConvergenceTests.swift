@@ -103,7 +103,8 @@ import Verdicts
 
     @Test(arguments: [
         "tern: act job 7tern: value k b", "INFO tern: value k b", "donetern: value k b",
-        "tern: value k bdone",
+        "tern: value k bdone", "ConnectionFailedError()tern: value k b", "tern:2027-01-08 INFO x",
+        "tern: INFO x", "tern: valueINFO x", "tern: act job 7tern:",
     ])
     func `a report that is joined to other output convicts nobody`(text: String) throws {
         let joined = try #require(ProgramEvent(line: text, of: "app1", at: 0))
@@ -113,6 +114,47 @@ import Verdicts
         )
         #expect(result.status == .inconclusive)
         #expect(result.sentence.contains(text))
+    }
+
+    @Test(arguments: [1_000, 1_021, 1_500, 2_045, 9_000], [0, 5_000])
+    func `a report in a long line convicts nobody`(before: Int, after: Int) throws {
+        let text =
+            String(repeating: "x", count: before) + "tern: value k b"
+            + String(repeating: "y", count: after)
+        var output = OutputLines()
+        let line = try #require(output.take(Array("\(text)\n".utf8)).first)
+        let joined = try #require(ProgramEvent(line: line, of: "app1", at: 0))
+        let result = try self.result(after: [
+            self.change(to: "b", at: 13), joined.event(at: 14 * Self.second),
+            self.line(.stopped, at: 40),
+        ])
+        #expect(line.count <= 2_048)
+        #expect(result.status == .inconclusive && result.sentence.contains("xtern"))
+    }
+
+    @Test func `any other long line is cut`() {
+        var output = OutputLines()
+        let lines = output.take(Array(repeating: 120, count: 5_000) + [13, 10, 120, 10])
+        #expect(lines.map(\.count) == [1_024, 1])
+    }
+
+    @Test(arguments: [
+        "tern: no cluster is running", #"    print("tern:", *words)"#, "image tern:1",
+    ])
+    func `other text with the lab's name leaves a correct program alone`(text: String) throws {
+        let other = ProgramEvent(line: text, of: "app1", at: 0)?.event(at: 14 * Self.second)
+        let events = [
+            self.change(to: "b", at: 13), other, self.line(.value, "k b", at: 15),
+            self.line(.stopped, at: 40),
+        ]
+        #expect(try self.result(after: events.compactMap(\.self)).status == .holds)
+    }
+
+    @Test func `a program whose values are all unreadable does not hold`() throws {
+        var history = History()
+        history.events = [self.line(.malformed, "INFO tern: value k", at: 1)]
+        let results = Judgement(of: history, held: Expectations()).results
+        #expect(results.first { $0.name == .convergesWithin }?.status == .inconclusive)
     }
 
     @Test func `an empty line after a true report excuses no missed change`() throws {

@@ -46,6 +46,8 @@ import Verdicts
         ("1 CLAIM\tx\r, 1 Act x, 2 claim x, 2 act x", .holds),
         ("1 claim x, 1 act x, 1 act x", .inconclusive),
         ("1 claim x, 1 act x, 2 claim x, 2 act x, 1 note atern: claim x, 1 act x", .inconclusive),
+        ("1 claim x, 1 act x, 2 claim x, 2 act x, 1INFO up, 1 act x", .inconclusive),
+        ("1 claim x, 1 no cluster is running, 1 act x, 2 claim x, 2 act x", .holds),
         ("1 claim x, 1 act x 742, 1, 2 claim x, 2 act x 8", .inconclusive),
         ("1 claim x, 1, 1 act x 7, 1, 2 claim x, 2 act x 8", .holds),
         ("1 claim x, 1 note nothing to do", .inconclusive),

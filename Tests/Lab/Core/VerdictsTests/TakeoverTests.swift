@@ -240,6 +240,43 @@ import Verdicts
         try run.fault("pause @holder", on: ["app1"], 10...15)
         run.key(of: "app2", at: 16)
         #expect(try run.result(.takeovers).sentence.contains("No takeover was tested"))
+        try run.fault("pause @apps", on: ["app1", "app2"], 20...25)
+        run.key(of: "app2", at: 26)
+        #expect(try run.result(.takeovers).sentence.contains("No takeover was tested"))
+        try run.fault("pause @holder", on: ["app2"], 30...35)
+        run.key(of: "app1", at: 36)
+        #expect(try run.result(.takeovers).status == .holds)
+    }
+
+    @Test(arguments: [(10, false, true), (90, true, true), (90, false, false)])
+    func `a violation hides a dead election only if it may have ended the wait`(
+        fault: Double,
+        triesProgress: Bool,
+        isTold: Bool
+    ) throws {
+        var run = Run()
+        run.key(of: "app1", at: 1, lease: nil)
+        try run.fault("kill app1", on: ["app1"], fault...95)
+        run.held.exitStatus = 1
+        run.add(.exited, "app2", at: 96)
+        if triesProgress {
+            let progress = ProgressEvent(members: ["n1"], needsOnlyOne: true, watches: [])
+            run.history.events.append(progress.event(at: Run.time(98)))
+        }
+        #expect(try run.result(.exitStatus).status == .violated)
+        #expect(try run.result(.takeovers).sentence.contains("has no lease") == isTold)
+    }
+
+    @Test func `an older claim does not count again after the newest has ended`() {
+        var claims = CurrentClaims()
+        let steps: [(ProgramEvent.Kind, String, holder: String?)] = [
+            (.claim, "app1", "app1"), (.claim, "app2", "app2"), (.release, "app2", nil),
+            (.claim, "app3", "app3"), (.release, "app1", "app3"), (.killed, "app3", nil),
+        ]
+        for (kind, instance, holder) in steps {
+            claims.take(ProgramEvent(kind, of: instance, at: 0, text: "x"))
+            #expect(claims.newestHolder == holder)
+        }
     }
 
     @Test func `a late lab does not hide a dead election`() throws {

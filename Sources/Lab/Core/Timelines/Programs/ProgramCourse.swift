@@ -27,9 +27,10 @@ package struct ProgramCourse: Sendable {
         String(instance.dropLast(instance.reversed().prefix(while: \.isNumber).count))
     }
 
-    /// Whether any instance has reported a value or a registration.
+    /// Whether any instance has reported a value or a registration, even in an unreadable line.
     package var declaresKeys: Bool {
-        self.events.contains { $0.kind == .value || $0.kind == .registered }
+        let kinds: [ProgramEvent.Kind] = [.value, .registered]
+        return self.events.contains { kinds.contains($0.kind) || $0.names(kinds) }
     }
 
     /// The end of the last process of each instance that has one.

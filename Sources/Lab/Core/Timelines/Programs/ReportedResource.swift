@@ -17,34 +17,25 @@ struct ReportedResource: HolderEvidence {
     /// The resources that have an action, in order of name.
     static func all(in events: [ProgramEvent]) -> [ReportedResource] {
         var resources: [String: ReportedResource] = [:]
-        var claimed: [String: Set<String>] = [:]
+        var current = CurrentClaims()
         for event in events {
             let (name, instance, time) = (event.text, event.instance, event.time)
             if event.kind == .act {
                 let start = (time - Tenure.resolution)...time
                 let tenure = Tenure(instance: instance, time: time..<time + 1, start: start)
                 resources[name, default: Self(name: name)].tenures.append(tenure)
-            } else if event.kind == .claim {
-                resources[name, default: Self(name: name)].claims.append((time, instance))
-                claimed[instance, default: []].insert(name)
-            } else if event.kind == .release {
-                resources[name]?.release(by: instance, at: time)
-            } else if event.endsProcess {
-                for name in claimed.removeValue(forKey: instance) ?? [] {
-                    resources[name]?.release(by: instance, at: time)
-                }
+            }
+            for name in current.take(event) {
+                let holder = current.holder(of: name)
+                resources[name, default: Self(name: name)].claims.append((time, holder))
             }
         }
-        let unreadable = events.filter { $0.mayHide([.act]) }.map(\.time)
+        let unreadable = events.filter { $0.kind == .malformed }.map(\.time)
         return resources.values.filter { !$0.tenures.isEmpty }.sorted { $0.name < $1.name }.map {
             var resource = $0
             resource.unreadable = unreadable
             return resource
         }
-    }
-
-    private mutating func release(by instance: String, at time: Int64) {
-        if self.claims.last?.instance == instance { self.claims.append((time, nil)) }
     }
 
     func holder(hitBy fault: FaultRecord) -> (instance: String, since: ClosedRange<Int64>)? {

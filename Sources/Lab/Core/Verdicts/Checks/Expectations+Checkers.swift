@@ -52,8 +52,8 @@ extension Expectations {
             )
         }
         results = (data.properties ?? []) + results
-        if course.history.events(of: ProgressEvent.self).isEmpty,
-            results.contains(where: { $0.status == .violated }),
+        let hasTriedProgress = !course.history.events(of: ProgressEvent.self).isEmpty
+        if !hasTriedProgress, results.contains(where: { $0.status == .violated }),
             let index = results.firstIndex(where: { $0.name == .progress })
         {
             let cause =
@@ -62,13 +62,16 @@ extension Expectations {
                 .named(.progress)
         }
         if results.contains(where: { $0.status == .violated }) {
-            // After a violation, the lab waits neither for a holder nor for a program's exit.
+            // After a violation that it finds at once, the lab waits neither for a holder nor for a program's exit.
+            let holders = course.program.holders
+            let hasWaited =
+                hasTriedProgress || holders.takeovers.contains { $0.waited > holders.patience }
             let isTooSlow = results.contains {
                 $0.name == .takeoverWithin && $0.status == .violated
             }
             for (index, result) in results.enumerated()
             where [.takeovers, .exitStatus].contains(result.name) && result.status == .inconclusive
-                || result.name == .takeovers && isTooSlow
+                && !hasWaited || result.name == .takeovers && isTooSlow
             {
                 results[index] = ExpectationResult.notApplicable("the run ended at its violation")
                     .named(result.name, expected: result.expected)

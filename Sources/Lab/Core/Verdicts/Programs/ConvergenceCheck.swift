@@ -50,7 +50,7 @@ package struct ConvergenceCheck: Checker {
                 }
                 state.take(line)
                 kinds.insert(line.kind)
-                if unreadable == nil, line.mayHide([.value, .registered]) { unreadable = line }
+                if unreadable == nil, line.names([.value, .registered]) { unreadable = line }
             } else if let key = KeyEvent(event) {
                 state.take(key, at: event.time)
             }

@@ -13,8 +13,6 @@ package struct ExclusivityCheck: Checker, Sendable {
         package var act: ProgramEvent
     }
 
-    /// The time that a line may take when no fault delays it, in nanoseconds.
-    private static let resolution: Int64 = 100_000_000
     /// The time after a heal in which delayed lines may still arrive, in nanoseconds.
     private static let healGrace: Int64 = 2_000_000_000
     /// The time within which lines that were delayed together arrive, in nanoseconds.
@@ -45,8 +43,10 @@ package struct ExclusivityCheck: Checker, Sendable {
         var previous: [String: ProgramEvent] = [:]
         for event in events {
             let last = previous.updateValue(event, forKey: event.instance)
-            if event.mayHide([.claim, .act, .release]) {
-                if self.doubts.isEmpty { self.doubts.append(event.complaint) }
+            if event.kind == .malformed {
+                if self.doubts.isEmpty, event.names([.claim, .act, .release]) {
+                    self.doubts.append(event.complaint)
+                }
                 self.doubtfulLines[event.instance, default: []].append(event)
             } else if event.kind == .emptyLine, let last, [.claim, .act].contains(last.kind) {
                 self.doubtfulLines[event.instance, default: []].append(last)
@@ -252,7 +252,7 @@ package struct ExclusivityCheck: Checker, Sendable {
         {
             earliest = min(earliest, delay.fault.requestedStart)
         }
-        return (min(line.time, max(earliest, previous ?? .min)) - Self.resolution)...line.time
+        return (min(line.time, max(earliest, previous ?? .min)) - Tenure.resolution)...line.time
     }
 
     /// Finds an action that follows one under a later claim, or one that interrupted its own tenure.

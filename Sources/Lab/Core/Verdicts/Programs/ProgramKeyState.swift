@@ -47,7 +47,7 @@ package struct ProgramKeyState: Sendable {
         {
             return self.doubt(subject, because: previous)
         }
-        if event.mayHide([.value, .registered, .release]) {
+        if event.kind == .malformed {
             for subject in self.statements.keys where subject.instance == event.instance {
                 self.doubt(subject, because: event)
             }

@@ -44,7 +44,7 @@ struct TakeoverChecker: Checker {
         let missed = course.faults.first {
             $0.fault.targets == [.holder] && $0.fault.disablesInstances
         }
-        if let missed, holders.takeovers.isEmpty {
+        if let missed, !holders.takeovers.contains(where: { $0.fault.fault.targets == [.holder] }) {
             return .undecided(
                 "No takeover was tested, because \(missed.title) came when that instance was not the holder. Let it hold its lock for longer."
             )

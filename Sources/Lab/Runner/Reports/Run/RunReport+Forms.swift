@@ -2,6 +2,7 @@ import Documents
 import Results
 import ResultText
 import TerminalText
+import Verdicts
 
 package enum ReportForm: String, Sendable, CaseIterable {
     /// One offline page.
@@ -33,7 +34,10 @@ extension RunReport {
         case .json: return VerdictJSON.text(self)
         case .markdown: return Markdown.text(of: self.document(hasCharts: false))
         case .junit:
-            return self.result.junitXML(
+            // The cases must not depend on which lines a program has printed.
+            var result = self.result
+            result.checks += self.judgement.unusedProgramChecks
+            return result.junitXML(
                 experiment: self.details.experiment,
                 store: StoreName.text(self.details.store),
                 duration: self.duration,

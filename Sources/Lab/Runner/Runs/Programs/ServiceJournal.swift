@@ -17,8 +17,7 @@ final class ServiceJournal: Sendable {
     private struct State {
         var lines = 0
         var notes = 0
-        /// The latest claim of each instance, unless it was released; the newest is last.
-        var claims: [ProgramEvent] = []
+        var claims = CurrentClaims()
         var hasMissedHolder = false
         var hasMissedTakeover = false
         /// The events from which `holders` follows, with at most ten actions a second for each resource.
@@ -116,7 +115,7 @@ final class ServiceJournal: Sendable {
         var holder: String?
         await pollUntil(within: .seconds(5)) {
             self.state.withLock {
-                holder = $0.claims.last?.instance
+                holder = $0.claims.newestHolder
                 return holder != nil || $0.hasMissedHolder
             }
         }
@@ -223,12 +222,7 @@ final class ServiceJournal: Sendable {
             state.noteForHolders(event)
             if event.kind == .exited { state.exited.insert(name) }
             if event.kind == .started { state.exited.remove(name) }
-            state.claims.removeAll {
-                $0.instance == name
-                    && (event.endsProcess || event.kind == .claim
-                        || event.kind == .release && $0.text == event.text)
-            }
-            if event.kind == .claim { state.claims.append(event) }
+            state.claims.take(event)
             if event.kind == .restarting, event.number != Int64(expected) {
                 state.crashed.insert(name)
             } else if [.restarting, .exited].contains(event.kind) {
