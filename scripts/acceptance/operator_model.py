@@ -1,4 +1,5 @@
 """An operator who runs commands, follows the advice of every refusal, and knows what must be true afterwards."""
+import json
 import pathlib
 import re
 import shlex
@@ -16,13 +17,14 @@ ADVISED_COMMAND = re.compile(rf"""tern[ ](
     | units[ ]install[ ]\S+[ ]--(?:new-ca|clients-trust-new-ca)
     | units[ ]install[ ]\S+?(?=[,;]|$)
     | (?:remove|replace|restart)[ ]n\d+
-    | force-new-cluster[ ]n\d+(?:[ ]--force)?
+    | force-new-cluster[ ](?:n\d+|@all)(?:[ ]--force)?
     | restore[ ]FILE
     | upgrade[ ]@all[ ]--store[ ]\w+
     | {re.escape(REMOVE_UNKNOWN_MEMBER)}[ ][0-9a-f]+
 )""", re.VERBOSE)
 CONFIRMED = {"add", "promote", "remove", "replace", "restore", "force-new-cluster", "upgrade", "backup", "rotate-cert"}
 CA_FLAGS = ("--new-ca", "--clients-trust-new-ca")
+STATUS_ADVICE = "tern status c names the remedy"
 BUSY = "is changing cluster c"
 # How long another operator's lock may be in the way, also if that operator is dead.
 LOCK_SECONDS = 180
@@ -30,6 +32,15 @@ LOCK_SECONDS = 180
 
 def refusal(result: subprocess.CompletedProcess[str]) -> str:
     return " ".join(result.stderr.rpartition("tern: ")[2].split())
+
+
+def remedy_in_status() -> str:
+    """The warnings about lost hosts, or else all. For a cluster that is down, the refusal of the status."""
+    result = run("tern", "status", "c", "-o", "json")
+    if result.returncode != 0:
+        return refusal(result)
+    warnings = json.loads(result.stdout).get("unitWarnings", [])
+    return " ".join([warning for warning in warnings if warning.startswith("cannot reach")] or warnings)
 
 
 class Operator:
@@ -95,6 +106,8 @@ class Operator:
                 return
             words = shlex.split(command)
             message = refusal(result)
+            if STATUS_ADVICE in message:
+                message += f" {remedy_in_status()}"
             advised = [advice for advice in ADVISED_COMMAND.findall(message)
                        if advice not in (*waiting, *followed, command)]
             # While an unknown member is the cause, no other advice can help.
@@ -152,12 +165,13 @@ class Operator:
         elif words[0] in ("restore", "force-new-cluster"):
             require(len(site.reachable) == len(site.members) or "--force" in words, "a restore dropped a host unasked")
             site.members = {member.name: member for member in site.reachable}
-            self.wiped.clear()
             if words[0] == "restore":
                 content = pathlib.Path(words[1]).read_bytes()
                 self.acknowledged = {key.decode() for key in re.findall(rb"written-\d{3}", content)}
             else:
-                self.acknowledged -= self.missed.get(words[1], set())
+                survivors = set(site.members) - self.wiped if words[1] == "@all" else {words[1]}
+                self.acknowledged -= set.intersection(*(self.missed.get(name, set()) for name in survivors))
+            self.wiped.clear()
             self.missed.clear()
 
     def fetch_backup(self, advice: str) -> None:

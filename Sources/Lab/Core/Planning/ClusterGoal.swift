@@ -10,7 +10,7 @@ package enum ClusterGoal: Codable, Sendable, Hashable {
     case restart([String], Downtime)
     /// Unless it is forced, the cluster must keep its quorum.
     case changeMembers(MembershipChange, isForced: Bool)
-    /// Only if it is forced may it leave out lost hosts, or give up a quorum for a survivor.
+    /// Only if it is forced may it leave out lost hosts, or give up a quorum.
     case restore(RestoreSource, isForced: Bool)
 
     /// Whether a restart may interrupt the service.
@@ -42,7 +42,8 @@ package enum MembershipChange: Codable, Sendable, Hashable {
 /// The data from which all members start again as a new cluster.
 package enum RestoreSource: Codable, Sendable, Hashable {
     case backup
-    case survivor(String)
-    /// The longest log of all members that have their data.
+    /// The newest log of these members, in place of a quorum that is lost.
+    case survivors([String])
+    /// The newest log of all members that have their data, even if they have a quorum.
     case allMembers
 }

@@ -45,8 +45,10 @@ package enum PlanRefusal: Error, Sendable, Hashable {
     case absentVoter(String?)
     /// The lab cannot stop this member, which could go on beside the restored cluster.
     case secondCluster(member: String)
+    /// The voters that are not in the record could keep a quorum beside the restored cluster.
+    case unrecordedQuorum
     /// A restore would have to leave out these members, whose hosts cannot be reached.
     case lostHosts(members: [String])
-    /// The cluster may have a quorum, with writes that this member lacks.
-    case newerWrites(survivor: String)
+    /// The cluster may have a quorum, with writes that the survivors lack.
+    case newerWrites
 }

@@ -3,9 +3,15 @@ package enum Remedy: Sendable, Hashable {
     case remove([String])
     /// The store accepts a member only while all the others are connected, so further ones are removed first.
     case replace(String, afterRemoving: [String])
-    /// It loses the writes that the survivor lacks, and with `dropsLostHosts` also the members on lost hosts.
-    case forceNewCluster(survivor: String, dropsLostHosts: Bool)
+    /// It loses the writes that all survivors lack, and with `dropsLostHosts` also the members on lost hosts.
+    ///
+    /// Only their files show which survivor is the newest. The first is the likeliest.
+    case forceNewCluster(survivors: [String], dropsLostHosts: Bool)
     case restoreBackup
+    /// The voters that are not in the record keep the lab from changing the members.
+    case removeUnrecordedVoters
+    /// Such voters may be part of a quorum. The lab cannot see that they have stopped, so the next remedy is forced.
+    indirect case stopUnrecordedVoters(before: Remedy)
 
     /// The remedy for lost hosts and lost data; nil if nothing is lost, or nothing works before ssh does.
     package static func forLoss(in cluster: ObservedCluster) -> Remedy? {
@@ -14,10 +20,14 @@ package enum Remedy: Sendable, Hashable {
         guard cluster.members.contains(where: { $0.isHostReachable && $0.role != .dependency }),
             let first = (lost + empty).first
         else { return nil }
+        let serving = cluster.servingVoters(besides: [])
+        let absent = cluster.voters.map(\.name).filter { !serving.contains($0) }
+        let isIntact = cluster.hasRoom(toLose: absent + empty)
+        if !cluster.unrecordedVoters.isEmpty, cluster.mayServe, isIntact {
+            return .removeUnrecordedVoters
+        }
         // Members that serve on from deleted files still make a quorum.
-        if lost.isEmpty, cluster.voters.allSatisfy(\.service.serves),
-            cluster.hasRoom(toLose: [first])
-        {
+        if lost.isEmpty, absent.isEmpty, cluster.hasRoom(toLose: [first]) {
             return .replace(first, afterRemoving: [])
         }
         let remaining = cluster.voters.count { !$0.isLost && !$0.lacksData }
@@ -32,12 +42,13 @@ package enum Remedy: Sendable, Hashable {
     package static func withoutQuorum(in cluster: ObservedCluster) -> Remedy? {
         guard cluster.membersBeyondControl.isEmpty else { return nil }
         let survivors = cluster.voters.filter { $0.isHostReachable && !$0.lacksData }
-        let newest = survivors.max { $0.rankAsSurvivor < $1.rankAsSurvivor }
-        guard let newest else { return .restoreBackup }
-        return .forceNewCluster(
-            survivor: newest.name,
-            dropsLostHosts: cluster.members.contains(where: \.isLost)
-        )
+            .sorted { $0.rankAsSurvivor > $1.rankAsSurvivor }.map(\.name)
+        let hasLostHost = cluster.members.contains(where: \.isLost)
+        let remedy: Remedy =
+            survivors.isEmpty
+            ? .restoreBackup : .forceNewCluster(survivors: survivors, dropsLostHosts: hasLostHost)
+        let hasStarted = cluster.unrecordedVoters.contains { $0 != .down }
+        return hasStarted ? .stopUnrecordedVoters(before: remedy) : remedy
     }
 }
 

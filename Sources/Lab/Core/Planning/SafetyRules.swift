@@ -10,7 +10,7 @@ package struct QuorumShortfall: Sendable, Hashable {
 extension ObservedCluster {
     private var voterCount: Int { self.voters.count + self.unrecordedVoters.count }
 
-    func isMajority(_ count: Int) -> Bool { count * 2 > self.voterCount }
+    package func isMajority(_ count: Int) -> Bool { count * 2 > self.voterCount }
 
     /// The voters that are seen to serve, apart from some.
     package func servingVoters(besides names: [String]) -> [String] {
@@ -91,20 +91,31 @@ extension ObservedCluster {
         return self.unrecordedVoters.contains(.down) ? .absentVoter(nil) : nil
     }
 
+    /// Whether the voters that are not in the record, which the lab cannot stop, could be a quorum by themselves.
+    package var mayHaveUnrecordedQuorum: Bool {
+        self.isMajority(self.unrecordedVoters.count { $0 != .down })
+    }
+
+    /// Whether the voters may accept writes now.
+    var mayServe: Bool {
+        let all = self.voters.map(\.service) + self.unrecordedVoters
+        // A member goes on claiming a leader for a moment after the others have stopped.
+        let hasClaim = all.contains(where: \.serves)
+        return self.isMajority(all.count { hasClaim ? $0 != .down : $0 == .unknown })
+    }
+
     /// The reason why a restore could leave two clusters, or lose more than it must; nil if there is none.
     func obstacleToRestoring(from source: RestoreSource, isForced: Bool) -> PlanRefusal? {
         if let name = self.membersBeyondControl.first { return .secondCluster(member: name) }
+        if self.mayHaveUnrecordedQuorum, !isForced { return .unrecordedQuorum }
         let lost = self.members.filter(\.isLost).map(\.name)
         if !lost.isEmpty, !isForced || lost.count == self.members.count {
             return .lostHosts(members: lost)
         }
-        guard case .survivor(let name) = source else { return nil }
-        if self[name].map({ $0.lacksData || $0.isLost }) ?? true { return .loss }
-        let all = self.voters.map(\.service) + self.unrecordedVoters
-        // A member goes on claiming a leader for a moment after the others have stopped.
-        let hasClaim = all.contains(where: \.serves)
-        let mayServe = self.isMajority(all.count { hasClaim ? $0 != .down : $0 == .unknown })
-        return mayServe && !isForced ? .newerWrites(survivor: name) : nil
+        guard case .survivors(let names) = source else { return nil }
+        let hasFiles = names.allSatisfy { self[$0].map { !$0.lacksData && !$0.isLost } ?? false }
+        guard hasFiles else { return .loss }
+        return self.mayServe && !isForced ? .newerWrites : nil
     }
 
     /// The order in which to stop members: first those that do not serve, and the leader last.

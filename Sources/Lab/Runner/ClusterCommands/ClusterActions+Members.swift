@@ -17,7 +17,7 @@ extension ClusterActions {
             whoAre: .down,
             in: self.directory.cluster()
         )
-        try await self.withChanges(note: note) { try await $0.reach(.start(names)) }
+        try await self.withControl(note: note) { try await $0.reach(.start(names)) }
         return try await Self.rows(names, of: client)
     }
 
@@ -30,9 +30,9 @@ extension ClusterActions {
         let components = (cluster?.componentNames ?? []).reversed().filter(names.contains)
         let ordered = components + names.filter { !components.contains($0) }
         try await self.askingIfNeeded(to: "Stop") { hasConsent in
-            try await self.withChanges { changes in
-                try await changes.reach(.stop(ordered, hasConsent: hasConsent))
-                for host in changes.units.hosts { try await host.installer.noteStop(of: names) }
+            try await self.withControl { control in
+                try await control.reach(.stop(ordered, hasConsent: hasConsent))
+                for host in control.units.hosts { try await host.installer.noteStop(of: names) }
             }
         }
         return try await Self.rows(names, of: client)
@@ -54,9 +54,9 @@ extension ClusterActions {
         }
         try await self.askingIfNeeded(to: "Restart") { hasConsent in
             let downtime: ClusterGoal.Downtime = hasConsent ? .ifUnavoidable : .afterConsent
-            try await self.withChanges(note: note) { changes in
-                try await changes.reach(.restart(names, isForced ? .forced : downtime)) { step in
-                    try await self.restart(step, with: changes, isForced: isForced)
+            try await self.withControl(note: note) { control in
+                try await control.reach(.restart(names, isForced ? .forced : downtime)) { step in
+                    try await self.restart(step, with: control, isForced: isForced)
                 }
             }
         }
@@ -71,16 +71,16 @@ extension ClusterActions {
     /// A member goes to another store through an upgrade, which prepares it.
     private func restart(
         _ step: PlannedStep.Restart,
-        with changes: MemberChanges,
+        with control: ProcessControl,
         isForced: Bool
     ) async throws {
-        let (cluster, name) = (changes.units.cluster, step.member)
+        let (cluster, name) = (control.units.cluster, step.member)
         guard let store = cluster[name]?.nextStore else {
-            return try await changes.restartAndWait(step)
+            return try await control.restartAndWait(step)
         }
         let operation = ClusterOperation.upgrade([.member(name)], store: nil, binary: store.binary)
         try await self.directory.client.perform(
-            Fault(.upgrade, operation, isForced: isForced || !cluster.hasQuorum(without: [name]))
+            Fault(.upgrade, operation, isForced: isForced || !cluster.hasRoom(toLose: [name]))
         )
     }
 
@@ -106,16 +106,16 @@ extension ClusterActions {
 
     /// Runs `body` under the hosts' lock, if the cluster has one.
     @discardableResult
-    func withChanges<Value>(
+    func withControl<Value>(
         note: @escaping (String) -> Void = { _ in },
-        _ body: (MemberChanges) async throws -> Value
+        _ body: (ProcessControl) async throws -> Value
     ) async throws -> Value {
         try await self.directory.withHostLock {
             // The lock may have brought a newer record, and so ended the supervisor.
             _ = try await self.directory.runningClient()
             let units = try await UnitStatus(of: self.directory)
             return try await body(
-                MemberChanges(directory: self.directory, units: units, progress: note)
+                ProcessControl(directory: self.directory, units: units, progress: note)
             )
         }
     }

@@ -54,11 +54,11 @@ package struct ClusterActions: Sendable {
         let watch = try await LeaderWatch(client)
         let record =
             if let survivor = request.fault.survivor, self.directory.isInstalled {
-                try await self.withChanges { changes in
+                try await self.withControl { control in
                     try await Rebuild(directory: self.directory).run(
-                        from: Rebuild.source(survivor, in: changes.units),
+                        from: Rebuild.source(survivor, in: control.units),
                         isForced: request.fault.isForced,
-                        with: changes
+                        with: control
                     )
                 }
             } else {

@@ -96,7 +96,7 @@ package struct ClusterDown: Sendable {
         let units = try await self.units(
             of: cluster,
             ifNeeded: mayHaveUnits || deletesData,
-            advice: { _ in Self.lostHostAdvice },
+            advice: Self.lostHostAdvice,
             &result
         )
         if self.directory.isInstalled { try await self.stopInstalled(&result) }
@@ -145,7 +145,7 @@ package struct ClusterDown: Sendable {
     func units(
         of cluster: ResolvedCluster?,
         ifNeeded isNeeded: Bool,
-        advice: (_ lostHosts: [String]) -> String,
+        advice: String,
         _ result: inout Result
     ) async throws -> InstalledUnits? {
         guard let cluster, cluster.usesSystemd, isNeeded else { return nil }
@@ -153,7 +153,7 @@ package struct ClusterDown: Sendable {
         let lost = try await units.skipLostHosts(isForced: self.isForced)
         guard lost.isEmpty else {
             throw ControlError(
-                "cannot reach \(lost.joined(separator: ", ")), so nothing was changed; \(advice(lost))"
+                "cannot reach \(lost.joined(separator: ", ")), so nothing was changed; \(advice)"
             )
         }
         result.kept += units.skippedHosts.map { "everything on \($0), which cannot be reached" }
@@ -170,7 +170,9 @@ package struct ClusterDown: Sendable {
         }
         result.kept += try await client.status().members.filter { $0.process.hostProblem != nil }
             .map { "\($0.process.member), whose host cannot be reached" }
-        let steps = try await MemberChanges(directory: self.directory, units: units).reach(.stopAll)
+        let steps = try await ProcessControl(directory: self.directory, units: units).reach(
+            .stopAll
+        )
         for case .stop(let names) in steps { result.add(.stopped, names.map { "member \($0)" }) }
         for host in units.hosts where !host.isLost {
             try await host.installer.stopUnits()
@@ -186,7 +188,7 @@ package struct ClusterDown: Sendable {
         let units = try await self.units(
             of: cluster,
             ifNeeded: !cluster.hasForeignUnits,
-            advice: { cluster.adviceForLoss(of: $0) },
+            advice: cluster.sshAdvice,
             &result
         )
         try await self.directory.detachSupervisor()

@@ -291,7 +291,7 @@ package struct ClusterUp: Sendable {
         if hasRealData, self.request.installs, !surveys.lostHosts.isEmpty {
             throw ControlError(
                 "cannot reach \(surveys.lostHosts.joined(separator: ", ")), so nothing was changed;"
-                    + " \(cluster.adviceForLoss(of: surveys.lostHosts))"
+                    + " \(cluster.sshAdvice)"
             )
         }
         // The other members start, so that operations can take a lost host out.
@@ -367,7 +367,9 @@ package struct ClusterUp: Sendable {
             try Files.writeAtomically([], to: directory.firstStartPath)
         }
         try directory.noteService(on: hosts)
-        try await directory.publish(cluster)
+        // Boots or tern restart may have completed the last change.
+        try await directory.forgetFormerFlags()
+        try await directory.publish(cluster, replacing: previous)
         try directory.prepare(cluster, source: self.request.source)
         let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
         if self.request.installs, !cluster.hasForeignUnits {
@@ -395,10 +397,7 @@ package struct ClusterUp: Sendable {
         if cluster.isInstalled == true { _ = try await directory.runningClient() }
         try await self.resumeOperation(of: cluster, in: directory)
         if cluster.protectsData, cluster.usesSystemd {
-            var convergence = self.convergence(of: directory)
-            // Flags may have changed together with the store that understands them.
-            if previous?.stores == cluster.stores { convergence.former = previous }
-            try await convergence.run()
+            try await self.convergence(of: directory).run()
             try await self.healQuotaAlarm(in: directory)
             return
         }

@@ -31,6 +31,11 @@ struct ModelCluster {
         var answers: Bool { self.isRunning && !self.isHidden }
     }
 
+    /// A voter that was added by hand.
+    enum Stranger {
+        case neverStarted, running, stopped
+    }
+
     struct Violation: Error, CustomStringConvertible {
         let description: String
     }
@@ -40,8 +45,7 @@ struct ModelCluster {
     private(set) var retired: [Member] = []
     /// Whether no member can start with the settings of the file.
     var hasBadSettings = false
-    /// The voters that were added by hand, and never start.
-    var strangers = 0
+    var strangers: [Stranger] = [] { didSet { self.elect() } }
     private(set) var leader: String?
     private(set) var elections = 0
 
@@ -51,8 +55,24 @@ struct ModelCluster {
         self.elect()
     }
 
-    var hasQuorum: Bool {
-        self.members.count(where: \.votes) * 2 > self.members.count + self.strangers
+    var hasQuorum: Bool { self.isQuorum(withMembers: self.members.count(where: \.votes)) }
+
+    private func isQuorum(withMembers count: Int) -> Bool {
+        (count + self.strangers.count { $0 == .running }) * 2
+            > self.members.count + self.strangers.count
+    }
+
+    /// The store refuses a removal that would end its quorum.
+    mutating func removeStrangers() -> Bool {
+        guard self.hasQuorum, self.members.count(where: \.votes) * 2 > self.members.count else {
+            return false
+        }
+        self.strangers = []
+        return true
+    }
+
+    mutating func stopStrangers() {
+        self.strangers = self.strangers.map { $0 == .running ? .stopped : $0 }
     }
 
     subscript(name: String) -> Member? { self.members.first { $0.name == name } }
@@ -120,7 +140,7 @@ struct ModelCluster {
         }
         return ObservedCluster(
             members,
-            unrecordedVoters: .init(repeating: .down, count: self.strangers)
+            unrecordedVoters: self.strangers.map { $0 == .neverStarted ? .down : .unknown }
                 + (known.contains(where: \.answers) ? others : [])
         )
     }
@@ -168,9 +188,10 @@ struct ModelCluster {
             throw Violation(description: "\(change) ended the quorum")
         }
         let others = self.members.filter { $0.name != name }
-        guard
-            isForced || change == .remove(name) || others.allSatisfy(\.votes) && self.strangers == 0
-        else { throw Violation(description: "the store rejects \(change) after it has begun") }
+        let isConnected = others.allSatisfy(\.votes) && !self.strangers.contains(.neverStarted)
+        guard isForced || change == .remove(name) || isConnected else {
+            throw Violation(description: "the store rejects \(change) after it has begun")
+        }
         try self.start(name, isForced: false)
         self.elect()
         return true
@@ -182,14 +203,17 @@ struct ModelCluster {
         keeping kept: [String],
         isForced: Bool
     ) throws(Violation) {
-        if case .survivor(let name) = source {
-            guard self.hosts.contains(where: { $0.name == name && $0.hasData && $0.isReachable })
-            else {
-                throw Violation(description: "\(name) has no files to restore")
+        if case .survivors(let names) = source {
+            let sources = self.hosts.filter { names.contains($0.name) }
+            guard sources.allSatisfy({ $0.hasData && $0.isReachable }) else {
+                throw Violation(description: "not all of \(names) have files to restore")
             }
             guard isForced || !self.hasQuorum else {
-                throw Violation(description: "the restore from \(name) gave up a quorum")
+                throw Violation(description: "the restore from \(names) gave up a quorum")
             }
+        }
+        guard isForced || !self.isQuorum(withMembers: 0) else {
+            throw Violation(description: "the voters added by hand go on as a second cluster")
         }
         let left = self.members.filter { !kept.contains($0.name) || !$0.isReachable }
         if let other = left.first(where: { $0.answers || $0.isRunning && !isForced }) {
@@ -199,8 +223,7 @@ struct ModelCluster {
         self.retire(left.map(\.name))
         self.retired.removeAll { kept.contains($0.name) }
         self.members = restored.map { Member(name: $0.name, record: $0.record) }
-        self.strangers = 0
-        self.elect()
+        self.strangers = []
     }
 
     /// The data stays on a host that cannot be reached.
@@ -212,9 +235,13 @@ struct ModelCluster {
         self.members.removeAll { names.contains($0.name) }
     }
 
+    private var mayAddStranger: Bool {
+        self.hasQuorum && self.strangers.allSatisfy { $0 == .running }
+    }
+
     mutating func suffer(by random: inout SeededRandom) {
         let name = self.hosts[random.below(self.hosts.count)].name
-        switch random.below(11) {
+        switch random.below(13) {
         case 0: self.change(name) { $0.isRunning = false }
         case 1: self.change(name) { ($0.isRunning, $0.hasData) = (false, false) }
         case 2: self.change(name) { ($0.isRunning, $0.isPoweredOn) = (false, false) }
@@ -223,9 +250,10 @@ struct ModelCluster {
         case 5: self.change(name) { $0.isHidden.toggle() }
         case 6: self.change(name) { $0.isIsolated.toggle() }
         case 7: self.change(name) { $0.hasUnfitRelease.toggle() }
-        case 8 where self.hasQuorum && self.strangers == 0:
-            self.strangers = 1
-            self.elect()
+        case 8 where self.mayAddStranger: self.strangers.append(.neverStarted)
+        case 9 where self.mayAddStranger:
+            self.strangers += Array(repeating: .running, count: 1 + random.below(2))
+        case 10 where self.strangers.contains(.running): self.stopStrangers()
         default:
             self.hasBadSettings = random.chance(0.3)
             for index in self.members.indices { self.members[index].isOutdated = true }

@@ -19,6 +19,27 @@ struct ModelOperator {
         (self.record, self.colleague) = (cluster.members[0].record, cluster.members[0].record)
     }
 
+    /// Runs a sequence of commands and accidents for each seed, and describes the first that breaks a rule.
+    static func firstViolation(inSequences seeds: ClosedRange<UInt64>) -> String? {
+        for seed in seeds {
+            var random = SeededRandom(seed: seed)
+            var user = ModelOperator(ModelCluster(size: 1 + random.below(5)))
+            do {
+                for _ in 0..<random.below(16) {
+                    if random.chance(0.5) {
+                        user.cluster.suffer(by: &random)
+                    } else {
+                        try user.runAnyCommand(by: &random)
+                    }
+                }
+                try user.recover()
+            } catch {
+                return "seed \(seed): \(error), in \(user.cluster)"
+            }
+        }
+        return nil
+    }
+
     private var observation: ObservedCluster { self.cluster.observation(of: self.record.names) }
 
     /// Nothing in the model passes by itself, so no wait helps.
@@ -115,7 +136,7 @@ struct ModelOperator {
         }
     }
 
-    mutating func runAnyCommand(by random: inout SeededRandom) throws(Violation) {
+    private mutating func runAnyCommand(by random: inout SeededRandom) throws(Violation) {
         if random.chance(0.3) { (self.record, self.colleague) = (self.colleague, self.record) }
         self.record = self.cluster.refreshed(self.record)
         let names = self.record.names.filter { _ in random.chance(0.6) }
@@ -131,14 +152,32 @@ struct ModelOperator {
             .restart(names, downtimes[random.below(4)]), .restart(names, .never),
             .changeMembers(changes[random.below(3)], isForced: false),
             .changeMembers(changes[random.below(3)], isForced: random.chance(0.2)),
-            .restore(random.chance(0.5) ? .backup : .survivor(name), isForced: random.chance(0.3)),
+            .restore(
+                random.chance(0.5) ? .backup : .survivors([name]),
+                isForced: random.chance(0.3)
+            ),
         ]
         self.changesLeft = random.chance(0.3) ? 1 + random.below(4) : .max
-        try self.run(goals[random.below(goals.count)])
+        guard try self.run(goals[random.below(goals.count)]) == .loss else { return }
+        // A copy follows the advice, so that the sequence goes on with the loss.
+        var copy = self
+        try copy.followAtOnce()
+        if random.chance(0.3) { self = copy }
+    }
+
+    /// Follows the advice for a loss in the state that prints it.
+    private mutating func followAtOnce() throws(Violation) {
+        let members = self.cluster.members
+        // The advice for a silent host is only for a permanent loss.
+        guard Set(members.map(\.name)) == Set(self.record.names),
+            members.allSatisfy({ $0.isReachable || $0.answers || !$0.isRunning })
+        else { return }
+        self.changesLeft = .max
+        try self.follow(.forLoss(in: self.observation))
     }
 
     /// Heals the network, corrects the file and the record, and then follows all advice until `tern up` succeeds.
-    mutating func recover() throws(Violation) {
+    private mutating func recover() throws(Violation) {
         self.cluster.hasBadSettings = false
         self.record.names = self.cluster.members.map(\.name)
         for member in self.cluster.members {
@@ -150,8 +189,8 @@ struct ModelOperator {
             let seen = self.observation
             if case .unfitRelease(let name) = refusal {
                 self.cluster.change(name) { $0.hasUnfitRelease = false }
-            } else if self.cluster.strangers > 0, self.cluster.hasQuorum {
-                self.cluster.strangers = 0
+            } else if !self.cluster.strangers.isEmpty, self.cluster.removeStrangers() {
+                continue
             } else if refusal == .loss {
                 try self.follow(.forLoss(in: seen))
             } else if !seen.canRemoveUnrecordedVoters {
@@ -164,31 +203,46 @@ struct ModelOperator {
     }
 
     /// Throws if the planner or the store refuses it, or if it loses more than it must.
-    private mutating func follow(_ remedy: Remedy) throws(Violation) {
+    private mutating func follow(_ remedy: Remedy, isForced: Bool = false) throws(Violation) {
         func removals(of names: [String]) -> [ClusterGoal] {
             names.map { .changeMembers(.remove($0), isForced: false) }
         }
         let hasLostHost = self.cluster.members.contains { !$0.isReachable }
-        let hasCopy = self.cluster.members.contains { $0.hasData && $0.isReachable }
+        let copies = self.cluster.members.filter { $0.hasData && $0.isReachable }.map(\.name)
         let goals: [ClusterGoal]
         switch remedy {
         case .remove(let names) where names.contains(where: { self.cluster[$0]?.answers == true }):
             throw Violation(description: "\(remedy) removes a member that answers")
-        case .forceNewCluster where self.cluster.hasQuorum, .restoreBackup where hasCopy:
+        case .forceNewCluster where self.cluster.hasQuorum, .restoreBackup where !copies.isEmpty:
             throw Violation(description: "\(remedy) loses more than it must")
+        case .forceNewCluster(let names, _) where !copies.allSatisfy(names.contains):
+            throw Violation(description: "\(remedy) leaves out a copy, which may be the newest")
         case .remove(let names): goals = removals(of: names)
         case .replace(let name, let others):
             goals = removals(of: others) + [.changeMembers(.replace(name), isForced: false)]
-        case .forceNewCluster(let name, let dropsLostHosts):
-            goals = [.restore(.survivor(name), isForced: dropsLostHosts)]
+        case .forceNewCluster(let names, let dropsLostHosts):
+            goals = [.restore(.survivors(names), isForced: dropsLostHosts || isForced)]
         // The refusal without --force names that option.
-        case .restoreBackup: goals = [.restore(.backup, isForced: hasLostHost)]
+        case .restoreBackup: goals = [.restore(.backup, isForced: hasLostHost || isForced)]
+        case .removeUnrecordedVoters:
+            if self.cluster.removeStrangers() { return }
+            throw Violation(description: "\(remedy) fails")
+        case .stopUnrecordedVoters(let next):
+            self.cluster.stopStrangers()
+            return try self.follow(next, isForced: true)
         }
         for goal in goals {
-            if let refusal = try self.run(goal) {
-                throw Violation(description: "\(remedy) is refused with \(refusal)")
+            // The refusal then names the member, which a start or a repair of the network brings back.
+            let hasAbsentMember = self.cluster.members.contains {
+                $0.hasData && $0.isPoweredOn && !($0.votes && $0.answers)
             }
-            guard self.changesLeft > 0 else { throw Violation(description: "\(remedy) fails") }
+            switch try self.run(goal) {
+            case .quorum? where hasAbsentMember, .absentVoter? where hasAbsentMember: return
+            case let refusal?:
+                throw Violation(description: "\(remedy) is refused with \(refusal)")
+            case nil where self.changesLeft == 0: throw Violation(description: "\(remedy) fails")
+            case nil: break
+            }
         }
     }
 

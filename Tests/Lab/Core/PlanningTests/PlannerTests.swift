@@ -9,23 +9,8 @@ import Testing
     }
 
     @Test func `random commands and accidents break no rule, and the advice repairs the cluster`() {
-        for seed in 1...UInt64(TestMachine.isThorough ? 100_000 : 5_000) {
-            var random = SeededRandom(seed: seed)
-            var user = ModelOperator(ModelCluster(size: 1 + random.below(5)))
-            do {
-                for _ in 0..<random.below(16) {
-                    if random.chance(0.5) {
-                        user.cluster.suffer(by: &random)
-                    } else {
-                        try user.runAnyCommand(by: &random)
-                    }
-                }
-                try user.recover()
-            } catch {
-                Issue.record("seed \(seed): \(error), in \(user.cluster)")
-                return
-            }
-        }
+        let count: UInt64 = TestMachine.isThorough ? 100_000 : 5_000
+        #expect(ModelOperator.firstViolation(inSequences: 1...count) == nil)
     }
 
     @Test func `a rolling restart takes a member that is down first, and causes one election`()
@@ -179,15 +164,28 @@ import Testing
         #expect(cluster.canRemoveUnrecordedVoters)
     }
 
-    @Test func `the survivor with the longest log is chosen`() {
+    @Test(arguments: [RestoreSource.backup, .allMembers, .survivors(["n1"])])
+    func `no restore leaves a quorum of voters that were added by hand`(source: RestoreSource) {
+        var cluster = ModelCluster(size: 1).observation
+        func refusal(isForced: Bool) -> PlanRefusal? {
+            Plan(towards: [.restore(source, isForced: isForced)], from: cluster).refusal
+        }
+        cluster.unrecordedVoters = [.unknown, .unknown]
+        #expect(refusal(isForced: false) == .unrecordedQuorum)
+        #expect(refusal(isForced: true) == nil)
+        cluster.unrecordedVoters = [.unknown, .down]
+        #expect(refusal(isForced: false) != .unrecordedQuorum)
+    }
+
+    @Test func `the remedy has all survivors, and first the one with the longest log`() {
         var cluster = ModelCluster(size: 5).observation
         cluster.change(["n1", "n2", "n3"]) { ($0.lacksData, $0.service) = (true, .down) }
-        for (longer, shorter) in [("n4", "n5"), ("n5", "n4")] {
-            cluster.change([longer]) { $0.logIndex = 9 }
-            cluster.change([shorter]) { $0.logIndex = 8 }
+        for names in [["n4", "n5"], ["n5", "n4"]] {
+            cluster.change([names[0]]) { $0.logIndex = 9 }
+            cluster.change([names[1]]) { $0.logIndex = 0 }
             #expect(
                 Remedy.forLoss(in: cluster)
-                    == .forceNewCluster(survivor: longer, dropsLostHosts: false)
+                    == .forceNewCluster(survivors: names, dropsLostHosts: false)
             )
         }
     }

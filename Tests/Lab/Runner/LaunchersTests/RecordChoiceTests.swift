@@ -34,6 +34,21 @@ import Testing
         #expect(record.cluster.members.map(\.name) == ["n1", "n2", "n3"])
     }
 
+    @Test func `a record keeps the former cluster only while its flags differ`() {
+        func former(of cluster: ResolvedCluster) -> ResolvedCluster? {
+            ClusterRecord(cluster, hasServed: true, former: self.first.cluster, after: nil, by: "a")
+                .former
+        }
+        var changed = self.first.cluster
+        #expect(former(of: changed) == nil)
+        changed.members[0].extraFlags.append(ServerFlag("snapshot-count", "7"))
+        #expect(
+            former(of: changed)?.members[0].extraFlags == self.first.cluster.members[0].extraFlags
+        )
+        changed.binary += "-other"
+        #expect(former(of: changed) == nil)
+    }
+
     @Test func `the highest number wins, even on one host or only in the cache`() {
         let second = self.record(after: self.first, by: "a")
         #expect(

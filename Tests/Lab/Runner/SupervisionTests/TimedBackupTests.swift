@@ -44,7 +44,7 @@ import Testing
     {
         let catalog = ClusterCatalog(root: "\(self.scratch.path)/clusters")
         let directory = ClusterDirectory(path: cluster.stateDirectory)
-        try directory.write(cluster, to: directory.clusterPath)
+        try directory.write(cluster)
         try catalog.register("lab", at: directory)
         var down = ClusterDown(catalog.directory(of: "lab"), catalog: catalog)
         down.mayDeleteBackups = hasConsent

@@ -45,7 +45,8 @@ extension PlannedStep {
             let data =
                 switch source {
                 case .backup: "the backup"
-                case .survivor(let name): "the data of \(name)"
+                case .survivors(let names):
+                    "the \(names.count > 1 ? "newest " : "")data of \(list(names))"
                 case .allMembers: "their newest data"
                 }
             return (dropped.isEmpty ? "" : "remove \(list(dropped)), ")

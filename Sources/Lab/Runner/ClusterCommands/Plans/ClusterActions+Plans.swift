@@ -8,31 +8,31 @@ import Supervision
 /// The dry runs of the commands on members. They ask no question and take no lock.
 extension ClusterActions {
     package func planStart(_ targets: [String]) async throws -> ChangePlan {
-        try await self.planning { client, changes in
+        try await self.planning { client, control in
             let names = try await client.status().members(
                 meantBy: targets,
                 whoAre: .down,
-                in: changes.units.cluster
+                in: control.units.cluster
             )
-            return try await changes.plan([.start(names)])
+            return try await control.plan([.start(names)])
         }
     }
 
     package func planStop(_ targets: [String]) async throws -> ChangePlan {
-        try await self.planning { client, changes in
-            let names = try await client.processes(meantBy: targets, in: changes.units.cluster)
-            return try await changes.plan { .stop(names, hasConsent: $0) }
+        try await self.planning { client, control in
+            let names = try await client.processes(meantBy: targets, in: control.units.cluster)
+            return try await control.plan { .stop(names, hasConsent: $0) }
         }
     }
 
     package func planRestart(_ targets: [String], isForced: Bool) async throws -> ChangePlan {
-        try await self.planning { client, changes in
-            let cluster = changes.units.cluster
+        try await self.planning { client, control in
+            let cluster = control.units.cluster
             let names = try await client.processes(meantBy: targets, in: cluster)
             guard self.checksRestart(of: names, in: cluster) else {
                 return ChangePlan(of: cluster.name, names.map { "restart \($0)" })
             }
-            return try await changes.plan {
+            return try await control.plan {
                 .restart(names, isForced ? .forced : $0 ? .ifUnavoidable : .afterConsent)
             }
         }
@@ -41,9 +41,9 @@ extension ClusterActions {
     package func plan(_ request: FaultRequest) async throws -> ChangePlan {
         let fault = request.fault
         if let survivor = fault.survivor, self.directory.isInstalled {
-            return try await self.planning { _, changes in
-                let source = try Rebuild.source(survivor, in: changes.units)
-                return try await changes.plan([.restore(source, isForced: fault.isForced)])
+            return try await self.planning { _, control in
+                let source = try Rebuild.source(survivor, in: control.units)
+                return try await control.plan([.restore(source, isForced: fault.isForced)])
             }
         }
         let (steps, members) = try await self.directory.looking(request.plan(of:))
@@ -56,16 +56,16 @@ extension ClusterActions {
     }
 
     private func planning(
-        _ body: (ControlClient, MemberChanges) async throws -> ChangePlan
+        _ body: (ControlClient, ProcessControl) async throws -> ChangePlan
     ) async throws -> ChangePlan {
         try await self.directory.looking { client in
             let units = try await UnitStatus(of: self.directory)
-            return try await body(client, MemberChanges(directory: self.directory, units: units))
+            return try await body(client, ProcessControl(directory: self.directory, units: units))
         }
     }
 }
 
-extension MemberChanges {
+extension ProcessControl {
     /// The plan of a goal with consent, which says if that is needed.
     fileprivate func plan(_ goal: (_ hasConsent: Bool) -> ClusterGoal) async throws -> ChangePlan {
         let careful = try await self.plan([goal(false)])

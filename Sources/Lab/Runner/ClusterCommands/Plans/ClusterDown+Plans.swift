@@ -15,7 +15,7 @@ extension ClusterDown {
         let units = try await self.units(
             of: cluster,
             ifNeeded: deletesData,
-            advice: { _ in Self.lostHostAdvice },
+            advice: Self.lostHostAdvice,
             &ignored
         )
         if self.directory.isSupervised || self.directory.isInstalled {
@@ -49,7 +49,7 @@ extension ClusterDown {
         let units = try await self.units(
             of: cluster,
             ifNeeded: true,
-            advice: { cluster.adviceForLoss(of: $0) },
+            advice: cluster.sshAdvice,
             &ignored
         )
         return ChangePlan(
@@ -72,7 +72,7 @@ extension ClusterDown {
     private func planStop() async throws -> ChangePlan {
         try await self.directory.looking { _ in
             let units = try await UnitStatus(of: self.directory)
-            var plan = try await MemberChanges(directory: self.directory, units: units).plan([
+            var plan = try await ProcessControl(directory: self.directory, units: units).plan([
                 .stopAll
             ])
             plan.steps += units.hosts.filter { $0.backups?.isTimerRunning == true }.map {

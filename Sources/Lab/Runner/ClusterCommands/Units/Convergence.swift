@@ -18,8 +18,6 @@ struct Convergence: Sendable {
     /// Whether it also starts the members that an operator has stopped.
     let startsStopped: Bool
     let progress: @Sendable (String) -> Void
-    /// The record that this command has replaced.
-    var former: ResolvedCluster?
 
     private var client: ControlClient { self.directory.client }
 
@@ -35,7 +33,7 @@ struct Convergence: Sendable {
         do {
             let peers = PeerChange(directory: self.directory, progress: self.progress)
             if try await peers.complete(
-                with: self.changes(units),
+                with: self.control(units),
                 startsStopped: self.startsStopped
             ) {
                 units = try await UnitStatus(of: self.directory, isBrief: false)
@@ -49,6 +47,7 @@ struct Convergence: Sendable {
         try await self.startTimers(units)
         try await self.restartOutdatedMembers(units)
         for host in units.hosts { try await host.installer.writePassword() }
+        try await self.directory.forgetFormerFlags()
     }
 
     /// What `run` would do on these hosts, which may be compared with a changed file.
@@ -56,7 +55,7 @@ struct Convergence: Sendable {
         if let deletion = units.deletion { throw ControlError(deletion) }
         let moved = units.cluster.members.filter { $0.formerPeerURL != nil }.map(\.name)
         let outdated = units.hosts.flatMap(\.membersToRestart).filter { !moved.contains($0) }
-        var plan = try await self.changes(units).plan([
+        var plan = try await self.control(units).plan([
             .restart(moved, .ifUnavoidable), .startAll(includingStopped: self.startsStopped),
             .restart(outdated, .never),
         ])
@@ -85,8 +84,8 @@ struct Convergence: Sendable {
         }
     }
 
-    private func changes(_ units: UnitStatus) -> MemberChanges {
-        MemberChanges(
+    private func control(_ units: UnitStatus) -> ProcessControl {
+        ProcessControl(
             directory: self.directory,
             units: units,
             timeout: self.timeout,
@@ -96,38 +95,25 @@ struct Convergence: Sendable {
     }
 
     private func startMembers(_ units: UnitStatus) async throws {
-        var changes = self.changes(units)
-        changes.announcesStarts = true
-        try await changes.reach(.startAll(includingStopped: self.startsStopped))
+        var control = self.control(units)
+        control.announcesStarts = true
+        try await control.reach(.startAll(includingStopped: self.startsStopped))
     }
 
     private func restartOutdatedMembers(_ before: UnitStatus) async throws {
         guard before.hosts.contains(where: { !$0.outdatedMembers.isEmpty }) else { return }
-        var changes = self.changes(try await UnitStatus(of: self.directory))
+        var control = self.control(try await UnitStatus(of: self.directory))
         try await pollUntil(within: .seconds(5)) { try await !self.client.status().leader.isEmpty }
-        changes.knownAlarms = try await self.client.status().alarms
-        try await changes.reach(.restart(changes.units.hosts.flatMap(\.membersToRestart), .never)) {
-            [changes] step in
+        control.knownAlarms = try await self.client.status().alarms
+        try await control.reach(.restart(control.units.hosts.flatMap(\.membersToRestart), .never)) {
+            [control] step in
             self.progress("restarting \(step.member) with its new settings")
-            do { try await changes.restartAndWait(step) } catch let error as SettingsReverted {
-                try await self.revertRecord(of: changes.units.cluster)
+            do { try await control.restartAndWait(step) } catch let error as SettingsReverted {
                 throw await self.explained(error, ofRestarting: step.member)
             } catch let error as ControlError {
                 throw await self.explained(error, ofRestarting: step.member)
             }
         }
-    }
-
-    /// Otherwise the next start of a stopped cluster would give all members the flags with which one has failed.
-    private func revertRecord(of cluster: ResolvedCluster) async throws {
-        guard let reverted = self.former.map(cluster.withFlags(of:)), reverted != cluster else {
-            return
-        }
-        try await self.directory.publish(reverted)
-        try await self.directory.detachSupervisor()
-        let hosts = try await HostComparison.all(of: reverted)
-        try await self.directory.convergeUnits(of: reverted, on: hosts).forEach(self.progress)
-        self.progress("cluster \(cluster.name) keeps its former flags and variables")
     }
 
     private func explained(_ error: any Error, ofRestarting name: String) async -> ControlError {
@@ -140,23 +126,5 @@ struct Convergence: Sendable {
         return ControlError(
             "\(error). No further member was changed; correct the cluster file, and apply it again"
         )
-    }
-}
-
-extension ResolvedCluster {
-    /// The same cluster, whose members and entries have the flags and variables that they had in another.
-    fileprivate func withFlags(of former: ResolvedCluster) -> ResolvedCluster {
-        func reverted(_ members: [ResolvedMember], to former: ResolvedCluster) -> [ResolvedMember] {
-            members.map { member in
-                guard let old = former[member.name] else { return member }
-                var member = member
-                (member.extraFlags, member.environment) = (old.extraFlags, old.environment)
-                return member
-            }
-        }
-        var cluster = self
-        cluster.members = reverted(self.members, to: former)
-        cluster.originalMembers = self.originalMembers.map { reverted($0, to: former.original) }
-        return cluster
     }
 }

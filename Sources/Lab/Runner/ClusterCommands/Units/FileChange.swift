@@ -137,7 +137,7 @@ struct FileChange: Sendable {
         // The name of the cluster in the stop is consent to end the quorum.
         let needsOthers =
             !down.isEmpty && running.contains(member.name)
-            && !self.old.hasQuorum(without: down + [member.name])
+            && !self.old.hasRoom(toLose: down + [member.name])
         let start = needsOthers ? " tern up \(self.new.name), then" : ""
         let moves = [
             ("\(before.dataDirectory)/member", "\(member.dataDirectory)/member"),

@@ -58,7 +58,7 @@ struct PeerChange: Sendable {
         }
         try await Rebuild.check(new)
         let loss =
-            new.hasQuorum(without: empty)
+            new.hasRoom(toLose: empty)
             ? "keeping every acknowledged write but no API v2 keys"
             : "losing any writes that only \(empty.joined(separator: ", ")) had"
         return
@@ -79,12 +79,12 @@ struct PeerChange: Sendable {
         }
         let serving = try await DirectMembers(of: old).serving()
         let (names, voters) = (moved.map(\.name), old.voters.map(\.name))
-        guard serving.count * 2 > voters.count else {
+        guard old.healthyObservation.isMajority(serving.count) else {
             // A member whose address has changed is not expected to answer at the old one.
             let staying = hosts.flatMap(\.runningMembers).filter {
                 old[$0]?.advertiseClientURL.host == new[$0]?.advertiseClientURL.host
             }
-            guard staying.count * 2 > voters.count else { return false }
+            guard old.healthyObservation.isMajority(staying.count) else { return false }
             throw ControlError(
                 "cannot see whether the cluster has a quorum: \(staying.joined(separator: ", ")) run, but serve the lab no read;"
                     + " check that with tern doctor \(old.name), or stop them with tern down \(old.name) to rebuild the cluster"
@@ -118,13 +118,13 @@ struct PeerChange: Sendable {
     }
 
     /// Carries out what the record has of the change; returns whether there was anything.
-    func complete(with changes: MemberChanges, startsStopped: Bool) async throws -> Bool {
-        let (units, cluster) = (changes.units, changes.units.cluster)
+    func complete(with control: ProcessControl, startsStopped: Bool) async throws -> Bool {
+        let (units, cluster) = (control.units, control.units.cluster)
         let usable = cluster.members.filter { !units.unusableMembers.contains($0.name) }
         guard usable.contains(where: { $0.formerPeerURL != nil }) else { return false }
         guard let agreed = cluster.rebuildsWithout else {
             let stopped = startsStopped ? [] : units.hosts.flatMap(\.stoppedMembers)
-            try await self.move(usable.filter { !stopped.contains($0.name) }, with: changes)
+            try await self.move(usable.filter { !stopped.contains($0.name) }, with: control)
             return true
         }
         if let name = units.unusableMembers.first(where: { !agreed.contains($0) }) {
@@ -139,14 +139,14 @@ struct PeerChange: Sendable {
         let record = try await Rebuild(directory: self.directory, progress: self.progress).run(
             from: .allMembers,
             isForced: false,
-            with: changes
+            with: control
         )
         self.progress(FaultText.done(record, for: nil, consequence: nil, isVerbose: false))
         return true
     }
 
-    private func move(_ members: [ResolvedMember], with changes: MemberChanges) async throws {
-        let (client, name) = (self.directory.client, changes.units.cluster.name)
+    private func move(_ members: [ResolvedMember], with control: ProcessControl) async throws {
+        let (client, name) = (self.directory.client, control.units.cluster.name)
         let unmoved = members.filter { $0.formerPeerURL == nil }.map(\.name)
         if !unmoved.isEmpty { try await client.send(.start(members: unmoved)) }
         guard
@@ -158,14 +158,14 @@ struct PeerChange: Sendable {
             )
         }
         let moved = members.filter { $0.formerPeerURL != nil }
-        try await changes.reach(.restart(moved.map(\.name), .ifUnavoidable)) { step in
+        try await control.reach(.restart(moved.map(\.name), .ifUnavoidable)) { step in
             let name = step.member
-            let url = changes.units.cluster[name].map { "\($0.advertisePeerURL)" } ?? ""
+            let url = control.units.cluster[name].map { "\($0.advertisePeerURL)" } ?? ""
             self.progress("moving \(name) to \(url)")
             // A leader hands over while the others can still reach it.
             try await client.send(.stop(members: [name]))
             try await client.perform(Fault(.updateMember, .updateMember(.member(name))))
-            try await changes.restartAndWait(step)
+            try await control.restartAndWait(step)
         }
     }
 }

@@ -35,14 +35,16 @@ struct Rebuild: Sendable {
     func run(
         from source: RestoreSource,
         isForced: Bool,
-        with changes: MemberChanges
+        with control: ProcessControl
     ) async throws -> FaultRecord {
-        let units = changes.units
+        let units = control.units
         let usable = units.cluster.members.filter { !units.unusableMembers.contains($0.name) }
-        let sources = usable.filter { source == .allMembers || source == .survivor($0.name) }
+        let sources = usable.filter { member in
+            if case .survivors(let names) = source { names.contains(member.name) } else { true }
+        }
         var record: FaultRecord?
-        try await changes.reconcile(.restore(source, isForced: isForced)) { _ in
-            record = try await self.run(from: sources, of: units)
+        try await control.reconcile(.restore(source, isForced: isForced)) { _ in
+            record = try await self.run(from: sources, of: units, isForced: isForced)
         }
         guard let record else { preconditionFailure("a restore ended without a step") }
         return record
@@ -51,7 +53,8 @@ struct Rebuild: Sendable {
     /// Members on lost hosts are removed.
     private func run(
         from sources: [ResolvedMember],
-        of units: UnitStatus
+        of units: UnitStatus,
+        isForced: Bool
     ) async throws -> FaultRecord {
         let (cluster, client) = (units.cluster, self.directory.client)
         try await Self.check(cluster, without: units.hosts.lostHosts)
@@ -66,7 +69,6 @@ struct Rebuild: Sendable {
             to: file
         )
         self.progress("rebuilding the cluster from the data of \(source)")
-        let isForced = !units.lostMembers.isEmpty
         return try await client.perform(
             Fault(.restore, .restore(file: file, bump: 0), isForced: isForced)
         )
@@ -74,14 +76,16 @@ struct Rebuild: Sendable {
 
     /// The source of `force-new-cluster`.
     static func source(_ survivor: Target, in units: UnitStatus) throws -> RestoreSource {
-        guard units.cluster.keepsRecord, let member = units.cluster["\(survivor)"],
-            !units.unusableMembers.contains(member.name)
-        else {
+        let named =
+            survivor == .all
+            ? units.cluster.voters : units.cluster.members.filter { survivor == .member($0.name) }
+        let usable = named.map(\.name).filter { !units.unusableMembers.contains($0) }
+        guard units.cluster.keepsRecord, !usable.isEmpty else {
             throw ControlError(
-                "force-new-cluster needs the name of a member that has its data, a host that answers, and a rendered unit",
+                "force-new-cluster needs a member that has its data, a host that answers, and a rendered unit; give its name, or @all",
                 exitCode: 64
             )
         }
-        return .survivor(member.name)
+        return .survivors(usable)
     }
 }

@@ -44,6 +44,11 @@ struct UnitStatus: Sendable {
     /// The members that cannot be started, for lack of their data or their hosts.
     var unusableMembers: [String] { self.membersWithoutData + self.lostMembers.map(\.name) }
 
+    /// Whether a member runs with other settings than the record has.
+    func isOutdated(_ name: String) -> Bool {
+        self.hosts.contains { $0.outdatedMembers.contains(name) }
+    }
+
     /// Whether another operator has the lock, or has written a record since this machine read one.
     var isOvertaken: Bool {
         let records = self.hosts.compactMap(\.record)

@@ -27,13 +27,9 @@ extension ResolvedCluster {
             + " tern exec -c \(name) -- ternctl alarm disarm"
     }
 
-    /// The way to go on without these hosts, as a clause, when nothing else is known.
-    package func adviceForLoss(of hosts: [String]) -> String {
-        var observation = self.healthyObservation
-        observation.change(self.members.filter { hosts.contains($0.host) }.map(\.name)) {
-            ($0.isHostReachable, $0.service) = (false, .unknown)
-        }
-        return self.adviceForLostHosts(in: observation)
+    /// The advice for hosts that cannot be reached, as a clause, if the members have not been observed.
+    package var sshAdvice: String {
+        "retry when ssh works again. If the loss is permanent, tern status \(self.name) names the remedy"
     }
 
     /// The way to go on without the hosts that cannot be reached, as a clause.
@@ -56,15 +52,19 @@ extension ResolvedCluster {
             return
                 "\(name) answers and ssh does not reach its host, so it could go on as a second cluster; retry when"
                 + " ssh works again, or stop it by other means"
+        case .unrecordedQuorum:
+            return
+                "the members that the lab did not add could keep a quorum, and go on as a second cluster; remove"
+                + " them as tern status \(self.name) says, or stop them and give --force to tern restore or"
+                + " tern force-new-cluster"
         case .lostHosts(let names):
             let hosts = Set(names.compactMap { self[$0]?.host }).sorted().joined(separator: ", ")
             let force =
                 ", or add --force to remove \(names.joined(separator: ", ")) and restore the other members"
             return "\(hosts) cannot be reached; retry when ssh works again"
                 + (names.count < self.members.count ? force : "")
-        case .newerWrites(let survivor):
-            return
-                "the members may have a quorum, and the writes that \(survivor) lacks would be lost"
+        case .newerWrites:
+            return "the members may have a quorum, and its latest writes could be lost"
         case .loss:
             return
                 "a host or a member's data is missing; \(self.advice(for: .forLoss(in: observation)))"
@@ -74,26 +74,40 @@ extension ResolvedCluster {
     }
 
     /// The commands of a remedy, as a clause.
-    package func advice(for remedy: Remedy?) -> String {
+    package func advice(for remedy: Remedy?, isForced: Bool = false) -> String {
+        var restore: String { self.advice(for: .restoreBackup, isForced: isForced) }
         switch remedy {
         case nil: return "retry when ssh works again"
         case .remove(let names): return "run \(self.removal(of: names))"
         case .replace(let name, let others):
             let removal = others.isEmpty ? "" : "\(self.removal(of: others)), and then "
             return "run \(removal)tern replace \(name) -c \(self.name)"
-        case .forceNewCluster(let survivor, let dropsLostHosts) where self.canForceNewCluster:
-            let command = "tern force-new-cluster \(survivor)\(dropsLostHosts ? " --force" : "")"
+        case .forceNewCluster(let survivors, let dropsLostHosts) where self.canForceNewCluster:
+            let options = "\(dropsLostHosts || isForced ? " --force" : "") -c \(self.name)"
+            guard survivors.count > 1, self.isInstalled == true else {
+                return
+                    "run tern force-new-cluster \(survivors[0])\(options), which loses only the writes that"
+                    + " \(survivors[0]) lacks. If its files are damaged, \(restore)"
+            }
             return
-                "run \(command) -c \(self.name), which loses only the writes that \(survivor) lacks."
-                + " If its files are damaged, \(self.advice(for: .restoreBackup))"
-        case .forceNewCluster(let survivor, _):
-            return "\(self.advice(for: .restoreBackup)). You lose less if FILE comes from"
-                + " tern exec -c \(self.name) --member \(survivor) -- ternctl snapshot save FILE"
+                "run tern force-new-cluster @all\(options), which loses only the writes that no remaining member"
+                + " has. If some files are damaged, name an intact member instead of @all, or \(restore)"
+        case .forceNewCluster(let survivors, _):
+            return "\(restore). You lose less if FILE comes from"
+                + " tern exec -c \(self.name) --member \(survivors[0]) -- ternctl snapshot save FILE"
+        case .removeUnrecordedVoters:
+            return
+                "first remove the members that the lab did not add, as tern status \(self.name) says"
+        case .stopUnrecordedVoters(let next):
+            return
+                "stop the members that the lab did not add, after saving a snapshot of one as a backup if it"
+                + " serves. Then \(self.advice(for: next, isForced: true))"
         case .restoreBackup:
             let ofTimer = self.backups == nil ? "" : ", such as \(self.latestBackupPath)"
             let place = self.backups == nil || self.backsUpLocally ? "" : " from a host"
+            let force = isForced ? " --force" : ""
             return
-                "run tern restore FILE -c \(self.name) with a backup\(ofTimer)\(place), which loses"
+                "run tern restore FILE\(force) -c \(self.name) with a backup\(ofTimer)\(place), which loses"
                 + " the writes that FILE lacks"
         }
     }

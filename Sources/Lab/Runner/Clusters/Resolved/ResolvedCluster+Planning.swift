@@ -11,7 +11,7 @@ extension ResolvedCluster {
     }
 
     /// Whether a majority of the voters remains without these members.
-    package func hasQuorum(without names: [String]) -> Bool {
+    package func hasRoom(toLose names: [String]) -> Bool {
         self.healthyObservation.hasRoom(toLose: names)
     }
 }

@@ -5,7 +5,8 @@ import Platform
 
 /// One numbered state of an installed cluster, as each of its hosts keeps it.
 ///
-/// It has no secrets, and none of the paths with which an operator's machine logs in to the members.
+/// Only its owner may read it, because it has the members' variables. It has no keys or passwords of the
+/// lab, and none of the paths with which an operator's machine logs in to the members.
 ///
 ///     /etc/tern-lab/NAME/record.json
 ///     {"cluster": {…}, "format": 2, "hasServed": true, "id": "…", "machine": "…", "number": 7, "time": …, "writer": "…"}
@@ -32,12 +33,15 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
     /// The highest revision with which a restore has started the cluster; nil without one.
     package let restoredRevision: Int64?
     package let cluster: ResolvedCluster
+    /// The cluster before a change of flags or variables, until all members have those.
+    package let former: ResolvedCluster?
 
     /// The record that follows another, or the first.
     package init(
         _ cluster: ResolvedCluster,
         hasServed: Bool,
         restoredRevision: Int64? = nil,
+        former: ResolvedCluster? = nil,
         after previous: ClusterRecord?,
         by writer: String
     ) {
@@ -50,6 +54,11 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
         self.restoredRevision = [restoredRevision, previous?.restoredRevision].compactMap(\.self)
             .max()
         self.cluster = cluster.withClients { _ in nil }
+        // Flags may have changed together with the store that understands them.
+        let isWayBack = former.map {
+            $0.stores == cluster.stores && cluster.withFlags(of: $0) != cluster
+        }
+        self.former = isWayBack == true ? former?.withClients { _ in nil } : nil
     }
 
     /// Reads a host's record; nil if it is missing or damaged, which the next change repairs.
@@ -95,5 +104,21 @@ package struct ClusterRecord: Codable, Hashable, Sendable {
 extension ResolvedCluster {
     package func sharesHost(with other: ResolvedCluster) -> Bool {
         self.members.map(\.remoteHost).contains(where: other.members.map(\.remoteHost).contains)
+    }
+
+    /// The same cluster, whose members and entries have the flags and variables that they had in another.
+    package func withFlags(of former: ResolvedCluster) -> ResolvedCluster {
+        func reverted(_ members: [ResolvedMember], to former: ResolvedCluster) -> [ResolvedMember] {
+            members.map { member in
+                guard let old = former[member.name] else { return member }
+                var member = member
+                (member.extraFlags, member.environment) = (old.extraFlags, old.environment)
+                return member
+            }
+        }
+        var cluster = self
+        cluster.members = reverted(self.members, to: former)
+        cluster.originalMembers = self.originalMembers.map { reverted($0, to: former.original) }
+        return cluster
     }
 }

@@ -218,7 +218,7 @@ package struct HostComparison: Sendable {
         else { return [] }
         return self.membersToRestart.filter {
             self.revertibleInvocations[$0] != nil && !self.membersWithoutFile.contains($0)
-                && cluster.hasQuorum(without: [$0])
+                && cluster.hasRoom(toLose: [$0])
         }
     }
 
@@ -285,7 +285,7 @@ package struct HostComparison: Sendable {
         }
         for member in self.membersToRestart {
             let remedy =
-                self.installer.cluster.hasQuorum(without: [member])
+                self.installer.cluster.hasRoom(toLose: [member])
                 ? "tern up \(name) restarts it once the others serve"
                 : "tern restart \(member) -c \(name) applies the new ones, and interrupts the service"
             warnings.append("\(member) runs with its old settings; \(remedy)")

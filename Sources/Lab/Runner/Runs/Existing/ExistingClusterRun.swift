@@ -112,7 +112,7 @@ package struct ExistingClusterRun: Sendable {
             self.session.enter(.setup)
             if let units = self.units {
                 let directory = ClusterDirectory(path: self.directory.path)
-                try directory.write(units, to: directory.clusterPath)
+                try directory.write(units)
                 try await LogMatcher.searching(directory, for: self.session) {
                     let supervisor = try await SupervisorProcess.start(
                         in: directory,

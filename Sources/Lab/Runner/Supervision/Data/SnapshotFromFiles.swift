@@ -53,7 +53,7 @@ package struct SnapshotFromFiles {
             guard copy.entry.clusterID == other.entry.clusterID else {
                 throw ControlError(
                     "\(member.name) and \(other.member.name) have data of different clusters, as if one had missed a"
-                        + " restore; move the older data away, and run tern units install \(self.cluster.name)"
+                        + " restore; move the older data away, and run the command again"
                 )
             }
             let isNewer =

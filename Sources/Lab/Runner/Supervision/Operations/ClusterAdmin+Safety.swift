@@ -38,8 +38,8 @@ extension ClusterAdmin {
         guard await !self.healthyMembers().isEmpty else { return false }
         // In a run, the lab knows every fault. Elsewhere a member can be lost without one.
         if self.isOwnedByRun || !self.roster.observer.census.claimants.isEmpty { return true }
-        let voters = await self.roster.cluster.voters
-        return await self.absentVoters().count * 2 < voters.count
+        let absent = await self.absentVoters()
+        return await self.roster.cluster.hasRoom(toLose: absent)
     }
 
     func lackOfQuorum() async -> FaultNotReady {

@@ -74,7 +74,8 @@ extension ClusterAdmin {
             if await self.isOnLostHost(voter.name) { hasLostHost = true }
         }
         let followers = census.own.count { $0.isReachable && $0.leaderID != 0 }
-        guard !causes.isEmpty, (causes.count + followers) * 2 > cluster.voters.count else {
+        guard !causes.isEmpty, cluster.healthyObservation.isMajority(causes.count + followers)
+        else {
             return nil
         }
         let advice =

@@ -250,6 +250,10 @@ extension OperationDriver {
         case .corrupt(_, let corruption):
             try await self.checkDamage(to: corruption.file, of: names[0], in: cluster)
         case .emptyDisk: try await self.checkDamage(to: .any, of: names[0], in: cluster)
+        case .updateMember where cluster[names[0]]?.formerPeerURL != nil:
+            // A running member listens at its new URL only after a restart.
+            guard try await self.admin.host.snapshot(of: names[0]).state.hasProcess else { return }
+            try await self.admin.requireQuorum(without: names)
         case .upgrade:
             guard let store = self.store else { return }
             let members = names.compactMap { cluster[$0] }

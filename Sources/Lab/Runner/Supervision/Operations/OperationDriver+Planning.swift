@@ -47,9 +47,10 @@ extension OperationDriver {
         case .forceNewCluster:
             // A lab cluster may rehearse it with a member of the quorum.
             let serves = await self.admin.healthyMembers().contains(name)
+            let mayOutvote = await self.admin.observation().mayHaveUnrecordedQuorum
             return .restore(
-                .survivor(name),
-                isForced: self.acceptsRisk || self.admin.isOwnedByRun || serves
+                .survivors([name]),
+                isForced: self.acceptsRisk || self.admin.isOwnedByRun || serves && !mayOutvote
             )
         case .moveLeader, .compact, .defrag, .backup, .corrupt, .rotateCertificates, .oldDisk,
             .updateMember, .emptyDisk, .named:

@@ -88,7 +88,7 @@ extension ClusterAdmin {
         case .absentVoter(nil):
             let voter = await self.unknownMembers().first { !$0.isLearner && $0.name.isEmpty }
             return voter?.text(in: cluster, observation) ?? "a voter has never started"
-        case .loss, .unfitRelease, .secondCluster, .lostHosts, .newerWrites:
+        case .loss, .unfitRelease, .secondCluster, .unrecordedQuorum, .lostHosts, .newerWrites:
             return cluster.text(of: refusal, in: observation)
         }
     }

@@ -121,7 +121,7 @@ extension ClusterDirectory {
         }
         try self.removeOwn(self.unitsPath)
         try self.writeUnits(of: cluster, source: ResolvedCluster.recordName)
-        try self.write(cluster, to: self.clusterPath)
+        try self.write(cluster)
         try self.write(record, to: self.hostRecordPath)
         return true
     }
@@ -148,17 +148,39 @@ extension ClusterDirectory {
 
     /// Writes the next record to the hosts that can be reached.
     ///
-    /// The caller has their lock.
+    /// The caller has their lock. `former` is the cluster that a file is about to change.
     ///
     /// It must precede the change that it describes, so that any operator can complete that change.
-    package func publish(_ cluster: ResolvedCluster, on shells: [HostShell]? = nil) async throws {
+    package func publish(
+        _ cluster: ResolvedCluster,
+        replacing former: ResolvedCluster? = nil,
+        on shells: [HostShell]? = nil
+    ) async throws {
         let cached = self.cachedRecord
         guard cluster.keepsRecord, cached == nil || cluster != (try? self.cluster()) else { return }
+        try await self.writeRecord(of: cluster, former: cached?.former ?? former, on: shells)
+    }
+
+    /// Drops the former flags and variables from the record, once no member runs with old settings.
+    package func forgetFormerFlags() async throws {
+        guard self.cachedRecord?.former != nil, let cluster = try self.cluster() else { return }
+        let hosts = try await HostComparison.all(of: cluster, isBrief: true)
+            .filter { $0.failure == nil || !$0.installer.isFormer }
+        guard hosts.allSatisfy({ $0.failure == nil && $0.outdatedMembers.isEmpty }) else { return }
+        try await self.writeRecord(of: cluster, former: nil, on: hosts.map(\.installer.shell))
+    }
+
+    private func writeRecord(
+        of cluster: ResolvedCluster,
+        former: ResolvedCluster?,
+        on shells: [HostShell]?
+    ) async throws {
         let record = ClusterRecord(
             cluster,
             hasServed: self.hasServed,
             restoredRevision: cluster.pendingOperation?.restoredRevision,
-            after: cached,
+            former: former,
+            after: self.cachedRecord,
             by: self.operatorName
         )
         let draft = "\(self.hostRecordPath).draft"
@@ -181,7 +203,7 @@ extension ClusterDirectory {
             }
         }
         guard isWritten else { throw failure }
-        try self.write(cluster, to: self.clusterPath)
+        try self.write(cluster)
         try LocalFiles().move(draft, to: self.hostRecordPath)
     }
 

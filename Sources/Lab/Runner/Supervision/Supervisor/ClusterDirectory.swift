@@ -137,7 +137,7 @@ package struct ClusterDirectory: Hashable, Sendable {
         try ClusterSecrets(cluster).prepare()
         try self.removeOwn(self.unitsPath)
         try self.writeUnits(of: cluster, source: source)
-        try self.write(cluster, to: self.clusterPath)
+        try self.write(cluster)
     }
 
     /// Renders the units again after a change of members, and issues or deletes their certificates.
@@ -238,10 +238,15 @@ package struct ClusterDirectory: Hashable, Sendable {
         try Files.remove(self.recordPath)
     }
 
-    package func write(_ value: some Encodable, to path: String) throws {
+    /// The members' variables may be secret, except in a cluster for tests, whose runs others may collect.
+    package func write(_ cluster: ResolvedCluster) throws {
+        try self.write(cluster, to: self.clusterPath, mode: cluster.protectsData ? 0o600 : 0o644)
+    }
+
+    func write(_ value: some Encodable, to path: String, mode: UInt32 = 0o600) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        try Files.writeAtomically(try encoder.encode(value), to: path)
+        try Files.writeAtomically(try encoder.encode(value), to: path, mode: mode)
     }
 
     func read<Value: Decodable>(_ type: Value.Type, from path: String) throws -> Value? {

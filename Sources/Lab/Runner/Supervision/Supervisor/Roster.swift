@@ -138,7 +138,7 @@ actor Roster {
         if cluster.keepsRecord {
             try await self.directory.publish(cluster, on: self.connectedShells)
         }
-        try self.directory.write(cluster, to: self.directory.clusterPath)
+        try self.directory.write(cluster)
         self.cluster = cluster
         defer {
             if cluster.established.members != before.established.members {

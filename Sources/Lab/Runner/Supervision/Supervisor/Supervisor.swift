@@ -295,7 +295,7 @@ actor Supervisor {
             isOwnedByRun: self.isOwnedByRun,
             startedAt: self.startedAt
         )
-        try self.directory.write(record, to: self.directory.recordPath)
+        try self.directory.write(record, to: self.directory.recordPath, mode: 0o644)
     }
 }
 

@@ -77,6 +77,24 @@ import Testing
         )
     }
 
+    @Test func `the advice finds the newest of several survivors`() async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                cluster 'members: 5' 'store: {kind: tern}' >lab.yaml
+                exits 0 units install lab.yaml
+                exits 0 stop n4
+                await tern exec -c lab --member n5 -- ternctl put key kept
+                exits 3 force-new-cluster @all --yes
+                shows 'may have a quorum'
+                exits 0 down lab
+                rm -r state/tern/clusters/lab/data/n[123]
+                exits 0 status
+                exits 0 $(tr -s ' \n' ' ' <out | grep -oP 'tern \Kforce-new-cluster \S+ -c lab') --yes
+                [ "$(value key)" = kept ]
+                """#
+        )
+    }
+
     @Test func `a new account locks no client out, and a member that answers is not lost`()
         async throws
     {
@@ -139,7 +157,8 @@ import Testing
     @Test func `a takeover yields a file for everybody, without a secret`() async throws {
         try await TestBed.hosts.run(
             Self.helpers + #"""
-                mkdir first && exits 0 pki init --dir first/pki --name n --host 10.77.0.1
+                mkdir first
+                exits 0 pki init --dir first/pki --name n --host 10.77.0.1
                 tar -c -C first pki | ssh host1 'tar -x -C /etc'
                 url=https://10.77.0.1 pki=/etc/pki/etcd
                 ssh host1 'cat >/etc/systemd/system/etcd.service; systemctl daemon-reload; systemctl start etcd' <<UNIT

@@ -119,7 +119,8 @@ import Testing
         try await TestBed.system.run(
             #"""
             # The first member that has moved goes down when the second is stopped.
-            printf '#!/bin/sh\nsystemctl stop "tern-lab-n*"\n' >/srv/accident && chmod +x /srv/accident
+            printf '#!/bin/sh\nsystemctl stop "tern-lab-n*"\n' >/srv/accident
+            chmod +x /srv/accident
             url=http://127.0.0.1 port=23790 members=
             for n in 1 2 3; do
                 cat >/etc/systemd/system/old$n.service <<UNIT
@@ -133,7 +134,8 @@ import Testing
             UNIT
                 members+="{name: n$n, unit: old$n, ports: {client: $((port + n)), peer: $((port + 10 + n))}}, "
             done
-            systemctl daemon-reload && systemctl start old{1,2,3}
+            systemctl daemon-reload
+            systemctl start old{1,2,3}
             cluster "members: [${members%, }]" >lab.yaml
             exits 3 units install lab.yaml --take-over --yes
             shows 'only 1 of 3 voters would serve'
@@ -169,9 +171,14 @@ import Testing
                 # Each of these commands starts a supervisor if there is none.
                 while [ ! -e enough ]; do client put key value || true; done >/dev/null 2>&1 &
                 file 'flags: {quota-backend-bytes: 500000}'
+                # The first installation is refused after it has written the record.
+                await client member add n9 --peer-urls http://127.0.0.1:9
+                exits 3 units install lab.yaml
+                $(tr -s ' \n' ' ' <out | grep -oE 'tern exec -c lab -- ternctl member remove [0-9a-f]+' | head -n 1)
                 exits 3 units install lab.yaml
                 shows 'the alarm NOSPACE was raised'
-                touch enough && wait $!
+                touch enough
+                wait $!
                 client alarm disarm
                 exits 0 down lab
                 exits 0 up lab
@@ -216,7 +223,10 @@ import Testing
                 has_token 'hidden "$a" `b` 50% \c'
                 systemctl show tern-lab-n1 >shown
                 if grep hidden shown $units/tern-lab-n*; then false; fi
-                if setpriv --reuid shop grep -r hidden /etc/tern-lab; then false; fi
+                grep -rq hidden /etc/tern-lab
+                readable() { setpriv --reuid shop --regid 65534 --clear-groups grep -rls "$1" /etc/tern-lab /srv/lab || true; }
+                [ -n "$(readable ExecStart)" ]
+                [ -z "$(readable hidden)" ]
                 grep -q '^After=.*time-sync.target' shown
                 grep -qx 'Seccomp:.2' "/proc/$(pids | head -n 1)/status"
                 grep -qx ProtectProc=invisible shown

@@ -7,7 +7,7 @@ import Planning
 import Supervision
 
 /// Starts, stops and restarts the members of a supervised cluster as the planner decides.
-struct MemberChanges {
+struct ProcessControl {
     let directory: ClusterDirectory
     let units: UnitStatus
     var timeout = ClusterReadiness.usualLimit
@@ -128,7 +128,16 @@ struct MemberChanges {
             else {
                 throw error
             }
-            throw SettingsReverted(description: "\(error). It serves with its old settings again")
+            try await self.revertRecord()
+            let reverted = "\(error). It serves with its old settings again"
+            guard try await UnitStatus(of: self.directory).isOutdated(name) else {
+                throw SettingsReverted(description: reverted)
+            }
+            throw SettingsReverted(
+                description:
+                    "\(reverted), but the cluster's record still has the new ones, which all members would get after"
+                    + " tern down until tern units install replaces them"
+            )
         }
         guard let host, await HostComparison(host.installer).outdatedMembers.contains(name) else {
             return
@@ -163,13 +172,25 @@ struct MemberChanges {
         return (try? await StartedMembers([name], of: client).start(within: self.timeout)) != nil
     }
 
+    /// Otherwise the next start of a stopped cluster would give all members the flags with which one has failed.
+    private func revertRecord() async throws {
+        guard let former = self.directory.cachedRecord?.former,
+            let reverted = try self.directory.cluster()?.withFlags(of: former)
+        else { return }
+        try await self.directory.publish(reverted)
+        try await self.directory.detachSupervisor()
+        let hosts = try await HostComparison.all(of: reverted)
+        try await self.directory.convergeUnits(of: reverted, on: hosts).forEach(self.progress)
+        self.progress("cluster \(reverted.name) keeps its former flags and variables")
+    }
+
     private func error(for refusal: PlanRefusal, in status: ClusterStatus) -> any Error {
         switch refusal {
         case .loss: return ControlError(self.units.loss(in: status) ?? "")
         case .unfitRelease(let name):
             return ControlError(self.units.releaseObstacle(to: name, in: status) ?? "")
         case .needsConsent(let names): return ConsentNeeded(members: names)
-        case .absentVoter, .secondCluster, .lostHosts, .newerWrites:
+        case .absentVoter, .secondCluster, .unrecordedQuorum, .lostHosts, .newerWrites:
             let reason = self.cluster.text(of: refusal, in: self.units.observation(with: status))
             guard case .newerWrites = refusal else { return ControlError(reason) }
             return ControlError("\(reason); use --force to skip this check")
