@@ -38,7 +38,7 @@ def invocations(site: Site) -> dict[str, str]:
 
 
 class StepCheck:
-    """A command must end the processes of exactly those members for which the planner has a step."""
+    """Compares the set of members whose processes a command has ended with those in the planner's steps."""
 
     def __init__(self, site: Site) -> None:
         self.site = site
