@@ -20,7 +20,8 @@ import Testing
             Self.helpers + #"""
                 hosts "store: {binary: $TERN_ETCD}" >lab.yaml
                 exits 0 units install lab.yaml
-                cp -a state older && rm older/tern/clusters/lab/supervisor.*
+                cp -a state older
+                rm older/tern/clusters/lab/supervisor.*
                 exits 0 upgrade @all --binary "$(command -v ternd)" --yes
                 as older exits 0 up lab
                 [ "$(on_hosts 'grep -l ^ExecStart=.*/ternd /etc/systemd/system/tern-lab-n*' | wc -l)" = 3 ]
@@ -52,19 +53,21 @@ import Testing
             Self.helpers + #"""
                 pki=/var/lib/tern-lab/lab/pki
                 on_hosts "ln -sf $(command -v ternctl) /usr/bin"
-                hosts "$store" 'tls: auto' 'users: auto' 'backups: {every: 2s}' 'certificateNames: [etcd.example]' >lab.yaml
+                hosts "$store" 'tls: auto' 'users: auto' 'backups: {every: 1h}' 'certificateNames: [etcd.example]' >lab.yaml
                 exits 0 units install lab.yaml
                 shows "only copy of the CA's key"
                 tern exec ternctl put key kept
-                await ssh host2 grep -qs kept /var/lib/tern-lab/lab/tern-backups/snapshots/latest.db
+                await ssh host2 'systemctl start tern-lab.backup.service; grep -qs kept /var/lib/tern-lab/lab/tern-backups/snapshots/latest.db'
                 ssh host1 openssl x509 -in $pki/member-n1.crt -noout -checkhost etcd.example | grep -q 'does match'
                 [ -z "$(on_hosts "ls $pki/ca*.key; grep PRIVATE /etc/tern-lab/lab/record.json" 2>/dev/null)" ]
                 cp state/tern/clusters/lab/tern-secrets/etcd/ca.crt first.crt
                 before=$(pids)
-                kill -9 "$(supervisor)" && rm -r state
+                kill -9 "$(supervisor)"
+                rm -r state
 
                 exits 0 up lab.yaml
-                [ "$(value key)" = kept ] && [ "$(pids)" = "$before" ]
+                [ "$(value key)" = kept ]
+                [ "$(pids)" = "$before" ]
                 exits 64 rotate-cert @all --yes
                 shows --new-ca
                 trusts_first() { ssh host1 cat $pki/member-n1.crt | openssl verify -CAfile first.crt; }
@@ -87,7 +90,8 @@ import Testing
                 exits 0 rotate-cert @all
                 exits 0 up lab
                 [ "$(value key)" = kept ]
-                cp -a state older && rm older/tern/clusters/lab/supervisor.*
+                cp -a state older
+                rm older/tern/clusters/lab/supervisor.*
                 exits 0 down lab -v --yes
                 hosts_clean
                 as older exits 3 up lab
@@ -105,14 +109,16 @@ import Testing
         try await TestBed.system.run(
             Self.helpers + "program=$(command -v \(program))\n" + #"""
                 mount --make-shared /srv
-                for n in 1 2 3; do mkdir -p /srv/{disk,data}$n/lost+found && mount --bind /srv/{disk,data}$n; done
+                for n in 1 2 3; do mkdir -p /srv/{disk,data}$n/lost+found; mount --bind /srv/{disk,data}$n; done
                 cluster "store: {kind: $([[ $program = */ternd ]] && echo tern || echo etcd), binary: $program}" \
                     members: "$(for n in 1 2 3; do echo "- {name: n$n, dataDirectory: /srv/data$n}"; done)" >lab.yaml
                 exits 0 units install lab.yaml
                 grep -qx StartLimitBurst=0 /etc/systemd/system/tern-lab-n1.service
                 exits 0 down lab
                 # An older copy of its data lies below the mount of n2.
-                umount /srv/data2 && cp -a /srv/disk2/member /srv/data2 && mount --bind /srv/{disk,data}2
+                umount /srv/data2
+                cp -a /srv/disk2/member /srv/data2
+                mount --bind /srv/{disk,data}2
                 exits 0 up lab
                 tern exec ternctl put key kept
                 exits 0 backup saved.db --yes
@@ -121,7 +127,8 @@ import Testing
                 umount /srv/data{1,2}
                 systemctl start --no-block tern-lab.target
                 waits() { journalctl -o cat -u "tern-lab-$1" | grep -q 'waiting for the data'; }
-                await waits n1 && await waits n2
+                await waits n1
+                await waits n2
                 [ ! -e /srv/data1/member ]
                 exits 3 start n1
                 shows 'the data of n1, n2 is missing'
@@ -171,7 +178,8 @@ import Testing
                 exits 0 units install lab.yaml --yes
                 [ "$(value key)" = kept ]
 
-                ip link set host1 down && ip link set host2 down
+                # With these routes, ssh fails at once instead of timing out.
+                for n in 1 2; do ip link set host$n down; ip route add unreachable 10.77.0.$n; done
                 exits 3 force-new-cluster n3 --yes
                 exits 0 force-new-cluster n3 --yes --force
                 [ "$(value key)" = kept ]
@@ -182,15 +190,18 @@ import Testing
     @Test func `the lab uses the caller's login, and says what it cannot see`() async throws {
         try await TestBed.hosts.run(
             Self.helpers + #"""
-                sed -i /IdentityAgent/d .ssh/config && mv .ssh/id_ed25519 key && rm .ssh/id_ed25519.pub
-                login() { eval "$(ssh-agent)" && ssh-add -q key; }
+                sed -i /IdentityAgent/d .ssh/config
+                mv .ssh/id_ed25519 key
+                rm .ssh/id_ed25519.pub
+                login() { eval "$(ssh-agent)"; ssh-add -q key; }
                 login
                 cluster "$store" 'members: [{name: n1, host: host1, urls: {advertiseClient: ["http://host1:2379", "http://10.77.0.1:2379"]}}]' >lab.yaml
                 exits 0 units install lab.yaml
                 shows 'n1 will listen on all addresses'
                 ternctl --endpoints host1:2379 member list | grep -q 'http://10.77.0.1:2379,http://host1:2379'
                 exits 0 backup saved.db --yes
-                kill "$SSH_AGENT_PID" && login
+                kill "$SSH_AGENT_PID"
+                login
                 exits 0 restore saved.db --yes
 
                 ssh host1 nft -f - <<<'table ip wall { chain in { type filter hook input priority 0; tcp dport 2379 drop; }; }'
@@ -223,7 +234,8 @@ import Testing
                 exits 0 up lab
 
                 folder=/etc/systemd/system/tern-lab-n2.service.d
-                mkdir $folder && printf '[Service]\nExecStart=\nExecStart=/bin/true\n' >$folder/mine.conf
+                mkdir $folder
+                printf '[Service]\nExecStart=\nExecStart=/bin/true\n' >$folder/mine.conf
                 systemctl daemon-reload
                 file 8
                 exits 64 units install lab.yaml
@@ -310,7 +322,8 @@ import Testing
                 exits 0 units install lab.yaml --take-over --yes
                 exits 0 config lab
                 if grep stateDirectory out; then false; fi
-                cp -a state older && rm older/tern/clusters/lab/supervisor.*
+                cp -a state older
+                rm older/tern/clusters/lab/supervisor.*
                 exits 0 stop n2
                 ssh host2 mv /var/lib/mine/member /var/lib/member
                 exits 3 units uninstall lab --hand-back

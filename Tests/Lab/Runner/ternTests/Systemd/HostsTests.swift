@@ -106,7 +106,8 @@ import Testing
     func `faults end with a killed supervisor, and old data is kept`() async throws {
         try await TestBed.hosts.run(
             #"""
-            printf 'Host host2\n  User deploy\n' | cat - .ssh/config >config && mv config .ssh/config
+            printf 'Host host2\n  User deploy\n' | cat - .ssh/config >config
+            mv config .ssh/config
             hosts 'tls: auto' 'users: auto' 'copyBinary: true' 'store: {kind: tern}' >lab.yaml
             exits 0 doctor lab.yaml
             exits 0 up lab.yaml
@@ -152,7 +153,8 @@ import Testing
             hosts 'copyBinary: true' >lab.yaml
             exits 0 up lab.yaml
             tern exec ternctl put key kept
-            printf '#!/bin/sh\nexec %s "$@"\n' "$PWD/only-here" >wrapper && chmod +x wrapper
+            printf '#!/bin/sh\nexec %s "$@"\n' "$PWD/only-here" >wrapper
+            chmod +x wrapper
             ln -s "$TERN_ETCD" only-here
             exits 64 upgrade n1 --binary ./wrapper
             shows 'host1'
@@ -190,7 +192,7 @@ import Testing
             ip link set host3 down
             status_shows() { exits 0 status && shows "$1"; }
             await status_shows 'host3 cannot be reached'
-            for _ in 1 2 3 4 5; do sleep 2 && status_shows '^n3 +unknown'; done
+            for _ in 1 2 3 4 5; do sleep 2; status_shows '^n3 +unknown'; done
             ip link set host3 up
             await status_shows 'no active faults'
 

@@ -22,7 +22,8 @@ import Testing
             #"""
             cluster 'members: 1' 'store: {kind: tern}' 'backups: {every: 1s, keepDaily: 2, churnPrefixes: [/a/, /b/]}' >lab.yaml
             home=state/tern/clusters/lab
-            mkdir -p $home/tern-backups /srv/safe && ln -s /srv/safe $home/tern-backups/snapshots
+            mkdir -p $home/tern-backups /srv/safe
+            ln -s /srv/safe $home/tern-backups/snapshots
             status_shows() { exits 0 status && shows "$1"; }
             exits 0 units install lab.yaml
             await test -e /srv/safe/latest.db
@@ -170,7 +171,8 @@ import Testing
             cp "$TERN_ETCD" /srv/package
             cluster 'members: 1' 'store: {binary: /srv/package}' >lab.yaml
             exits 0 units install lab.yaml
-            rm /srv/package && release 3.9 /srv/package
+            rm /srv/package
+            release 3.9 /srv/package
             exits 3 restart n1
             shows 'n1 would start on version 3.9'
             exits 0 down lab -v --yes
