@@ -7,6 +7,8 @@ package struct ChaosError: ExitCoded, Hashable {
     package enum Code: Hashable, Sendable {
         /// The request itself makes no sense for this cluster, such as an unknown member.
         case unusable
+        /// It cannot apply to the members as they are now, so an optional step is skipped.
+        case inapplicable
         /// The system refused something, such as a port or a signal.
         case failed
     }
@@ -23,7 +25,7 @@ package struct ChaosError: ExitCoded, Hashable {
         self.message = message
     }
 
-    package var exitCode: Int32 { self.code == .unusable ? 64 : 3 }
+    package var exitCode: Int32 { self.code == .failed ? 3 : 64 }
 
     package var description: String { "\(self.operation): \(self.message)" }
 }
@@ -32,11 +34,11 @@ package struct ChaosError: ExitCoded, Hashable {
 package struct FaultSkipped: Error {
     package let reason: String
 
-    /// Nil if the error is a failure of the lab.
-    init?(after error: any Error) {
+    /// Nil if the error is a failure of the lab, or a mistake in the fault.
+    package init?(after error: any Error) {
         guard
             error is FaultNotReady || error is UnfitFault
-                || (error as? ChaosError)?.code == .unusable
+                || (error as? ChaosError)?.code == .inapplicable
         else { return nil }
         self.reason = "\(error)"
     }

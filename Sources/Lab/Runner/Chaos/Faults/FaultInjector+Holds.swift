@@ -43,7 +43,7 @@ extension FaultInjector {
                 }
                 ?? "start it first with tern start \(member)"
             throw ChaosError(
-                .unusable,
+                .inapplicable,
                 "\(fault)",
                 "\(member) is \(state == "failed" ? "down" : state) and has no process; \(advice)"
             )

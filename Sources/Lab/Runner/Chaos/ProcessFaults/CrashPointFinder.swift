@@ -125,6 +125,8 @@ struct CrashPointFinder: Sendable {
     }
 
     private func refusal(_ reason: String) -> ChaosError {
-        ChaosError(.unusable, "\(self.fault)", reason)
+        // A search tries `call:*` to learn whether the program has functions.
+        let isTrial = self.fault.crashPoint?.isAnyFunction == true
+        return ChaosError(isTrial ? .inapplicable : .unusable, "\(self.fault)", reason)
     }
 }
