@@ -65,8 +65,10 @@ struct ClockAndPointTests {
             let elapsed = try await Self.stopwatch(shell)
             try await shell.succeed("clock", "n1", "+1000s", "--strobe", "20ms")
             #expect(try await elapsed() < 500)
+            // Several intervals must pass.
+            try await Task.sleep(for: .milliseconds(200))
             let healed = try await shell.succeed("heal", "-v").output
-            #expect(healed.contains("further jumps: "), "\(healed)")
+            #expect(healed.contains(/further jumps: [1-9]/), "\(healed)")
         }
     }
 
