@@ -62,8 +62,12 @@ public enum CrashPoint: Hashable, Sendable {
     public var candidates: [CrashPoint] { self.group?.points ?? [self] }
 
     /// How long a fault waits for it, in nanoseconds.
-    public var waitMax: Int64 {
-        self.group == nil && !self.isAnyFunction ? 30_000_000_000 : 3_000_000_000
+    ///
+    /// The wait is short if the point is only a guess at what the member does.
+    package func waitMax(isOptional: Bool) -> Int64 {
+        let isAnyFile = self.fileCall.map { self == .file($0, pattern: "*") } ?? false
+        let isGuess = self.group != nil || self.isAnyFunction || isOptional && isAnyFile
+        return isGuess ? 3_000_000_000 : 30_000_000_000
     }
 
     package var isAnyFunction: Bool { self == .anyFunction }

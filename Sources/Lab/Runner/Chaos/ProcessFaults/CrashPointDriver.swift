@@ -19,6 +19,8 @@ package actor CrashPointDriver: FaultDriver {
     private var result = (passed: false, detail: "no thread was held")
     private var hasStruck = false
     private var hasHeld = false
+    /// In nanoseconds; known from `apply` on.
+    private var waitMax: Int64 = 0
 
     /// `provoke` sends a member a request that changes no key and may lead to the points of a group.
     package init?(
@@ -54,6 +56,7 @@ package actor CrashPointDriver: FaultDriver {
 
     /// A group's point may be out of reach under other faults, and then the fault is injected without it.
     package func apply(_ fault: ActiveFault) async throws {
+        self.waitMax = self.point.waitMax(isOptional: fault.record.isOptional == true)
         var random = SeededRandom(seed: ~fault.seed)
         let found =
             self.point.isAnyFunction
@@ -62,7 +65,7 @@ package actor CrashPointDriver: FaultDriver {
         let point = found.point
         let needsCompaction = self.point.group == .compaction && point.fileCall != nil
         if needsCompaction, await !self.awaitCompaction(after: fault.id) {
-            self.noteMiss("no compact began within \(SpanText.print(self.point.waitMax))")
+            self.noteMiss("no compact began within \(SpanText.print(self.waitMax))")
             return try await self.strike(fault, isHeld: false)
         }
         let trap = found.arm()
@@ -99,7 +102,7 @@ package actor CrashPointDriver: FaultDriver {
 
     /// A compaction has no file of its own, so its calls are known only by their time.
     private func awaitCompaction(after id: Int) async -> Bool {
-        await pollUntil(within: .nanoseconds(self.point.waitMax), every: .milliseconds(2)) {
+        await pollUntil(within: .nanoseconds(self.waitMax), every: .milliseconds(2)) {
             await self.injector.records.contains { $0.id > id && $0.fault.kind == .compact }
         }
     }
@@ -115,7 +118,7 @@ package actor CrashPointDriver: FaultDriver {
                 await self.provoke(member, self.point.group ?? .backend)
             }
         }
-        let outcome = await trap.outcome(within: .nanoseconds(self.point.waitMax))
+        let outcome = await trap.outcome(within: .nanoseconds(self.waitMax))
         provoking.cancel()
         if case .failed(let error) = outcome { throw error }
         guard outcome != .holding else {
@@ -125,7 +128,7 @@ package actor CrashPointDriver: FaultDriver {
         }
         let time =
             outcome == .missed
-            ? "before the process stopped" : "within \(SpanText.print(self.point.waitMax))"
+            ? "before the process stopped" : "within \(SpanText.print(self.waitMax))"
         self.noteMiss("\(point) was not reached \(time)")
         return false
     }

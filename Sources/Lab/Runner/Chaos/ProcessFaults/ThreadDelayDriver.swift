@@ -105,18 +105,18 @@ package actor ThreadDelayDriver: FaultDriver {
                 await self.provoke(member, self.delay.point.group ?? .backend)
             }
         }
-        await pollUntil(
-            within: min(fault.duration ?? .seconds(30), .nanoseconds(self.delay.point.waitMax))
-        ) { self.holds > 0 || self.failure != nil }
+        let wait = self.delay.point.waitMax(isOptional: fault.record.isOptional == true)
+        await pollUntil(within: min(fault.duration ?? .seconds(30), .nanoseconds(wait))) {
+            self.holds > 0 || self.failure != nil
+        }
         provoking.cancel()
         result.detail = "a thread was held at \(self.point)"
         if self.blocksRuntime { result.mark = .notPreemptible }
         guard self.holds == 0 else { return [result] }
         // A later hold would contradict the record.
         self.holding?.cancel()
-        (result.passed, result.mark) = (
-            self.delay.point.group != nil && self.failure == nil, .missedPoint
-        )
+        result.passed = self.delay.point.group != nil && self.failure == nil
+        result.mark = self.failure == nil ? .missedPoint : nil
         result.detail = self.failure ?? "\(self.delay.point) was not reached"
         return [result]
     }

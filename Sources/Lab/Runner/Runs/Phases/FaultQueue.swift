@@ -1,11 +1,11 @@
-import Faults
+package import Faults
 import Synchronization
 
 /// Keeps faults apart that the schedule keeps apart, however late one of them starts or ends.
 ///
 /// Otherwise a busy machine would kill a member that is still down, or two members where the schedule
 /// kills one at a time. Faults are known by their index in the schedule.
-final class FaultQueue: Sendable {
+package final class FaultQueue: Sendable {
     private struct Entry {
         let index: Int
         var fault: Fault
@@ -18,11 +18,11 @@ final class FaultQueue: Sendable {
     private let starts = Mutex<[Int: ContinuousClock.Instant]>([:])
     private let missed = Mutex<[Int]>([])
 
-    init(_ schedule: FaultSchedule) {
+    package init(_ schedule: FaultSchedule) {
         self.steps = schedule.steps
     }
 
-    func enter(_ index: Int) {
+    package func enter(_ index: Int) {
         self.entries.withLock { $0.append(Entry(index: index, fault: self.steps[index].fault)) }
     }
 
@@ -49,7 +49,7 @@ final class FaultQueue: Sendable {
     }
 
     /// Whether a fault that has entered may start.
-    func isClear(_ index: Int) -> Bool {
+    package func isClear(_ index: Int) -> Bool {
         !self.awaitsCrashPoint(index)
             && self.entries.withLock { entries in
                 guard let own = entries.firstIndex(where: { $0.index == index }) else {
@@ -77,7 +77,8 @@ final class FaultQueue: Sendable {
         guard index > 0, self.steps[index].fault.has(.triggersCrashPoints),
             let point = self.steps[index - 1].fault.process?.point
         else { return false }
-        return self.steps[index].at - self.steps[index - 1].at < point.waitMax
+        let earlier = self.steps[index - 1]
+        return self.steps[index].at - earlier.at < point.waitMax(isOptional: earlier.isOptional)
     }
 
     /// A trigger keeps its distance from the start of its fault, however late that is.
@@ -124,6 +125,6 @@ final class FaultQueue: Sendable {
 extension ScheduledFault {
     /// Whether it waits for a late step of the same sort only if the two may collide.
     fileprivate var mayOvertake: Bool {
-        self.isOptional && !self.fault.runsToCompletion && self.fault.crashPoint == nil
+        self.isOptional && !self.fault.runsToCompletion && self.fault.crashPoint?.group == nil
     }
 }
