@@ -31,6 +31,13 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
         return self.condition == nil ? .request : .condition
     }
 
+    /// Whether a refusal skips it.
+    ///
+    /// An audit takes a failed operation for a bug, so no operation may miss the result of an earlier one.
+    package func mayBeSkipped(isAudited: Bool) -> Bool {
+        self.isOptional && !(isAudited && self.fault.runsToCompletion)
+    }
+
     /// When it is healed; nil at the end of the run.
     public var end: Int64? { self.duration.map { self.at + min($0, Int64.max - self.at) } }
 }

@@ -370,14 +370,13 @@ final class ScheduleRunner: Sendable {
                 since: since,
                 holder: fault.targets.contains(.holder) ? try await self.holder() : nil,
                 origin: step.origin,
-                isOptional: step.isOptional
+                isOptional: step.mayBeSkipped(isAudited: self.session.experiment.isAudited)
             )
             self.board.note(injection: fault, ofStep: index)
             defer { self.board.note(injection: nil, ofStep: index) }
             let response = try await self.client.send(request)
             if case .skipped(let reason) = response {
                 self.skip(step, because: "it could not apply (\(reason))")
-                self.audit(failureOf: step.fault, reason, record: nil)
             }
             guard case .fault(let record) = response else { return nil }
             self.queue.note(record, of: index)
