@@ -5,6 +5,9 @@ package struct StateDigest: Codable, Hashable, Sendable {
     package var position: Int64
     package var digest: String
 
+    /// False for position 0, at which all members agree before they have applied anything.
+    package var coversEntries: Bool { self.position > 0 }
+
     package init(member: String, service: String, position: Int64, digest: String) {
         self.member = member
         self.service = service

@@ -47,4 +47,22 @@ import Verdicts
         #expect(self.status(("a1", 63, "x"), ("a2", 64, "y")) == .inconclusive)
         #expect(self.status() == nil)
     }
+
+    @Test func `position 0 is no shared position`() {
+        #expect(
+            self.status(("a1", 0, "0"), ("a2", 0, "0"), ("a1", 63, "x"), ("a2", 64, "y"))
+                == .inconclusive
+        )
+    }
+
+    @Test func `the check needs two members of a service that have applied something`() throws {
+        let runs: [[(String, Int64, String)]] = [
+            [("a1", 0, "0"), ("a2", 0, "0")], [("a1", 0, "0"), ("a2", 0, "0"), ("a1", 64, "x")],
+            [("a1", 64, "x"), ("b1", 64, "y")],
+        ]
+        for reports in runs {
+            let result = try #require(self.judgement(reports).results.first { $0.name == .digests })
+            #expect(result.status == .holds && !result.isApplicable)
+        }
+    }
 }

@@ -10,8 +10,8 @@ struct DigestChecker: Checker {
         if let violation = self.comparison.violation(in: course.history) {
             return .violated(violation)
         }
-        guard self.comparison.reporters.count > 1 else {
-            return .notApplicable("only one member gave digests")
+        guard self.comparison.hasPeers else {
+            return .notApplicable("no two members of a service gave digests above position 0")
         }
         guard self.comparison.sharedCount > 0 else {
             return .undecided(

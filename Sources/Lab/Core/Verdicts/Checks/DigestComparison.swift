@@ -20,8 +20,8 @@ package struct DigestComparison: Sendable {
     private var sharedPlaces: Set<Place> = []
     /// The first two reports that differ.
     private var difference: (earlier: Report, later: Report)?
-    /// The members that have reported a digest.
-    private(set) var reporters: Set<String> = []
+    /// The members of each service that have reported a digest that covers entries.
+    private var reporters: [String: Set<String>] = [:]
     /// Those with a digest that was compared with another member's.
     private(set) var compared: Set<String> = []
 
@@ -31,18 +31,23 @@ package struct DigestComparison: Sendable {
         for (time, state) in history.events(of: StateDigest.self) { self.take(state, at: time) }
     }
 
-    /// The number of positions that several members have reported.
+    var isEmpty: Bool { self.firstReports.isEmpty }
+
+    /// Whether several members of one service have reported a position above 0.
+    var hasPeers: Bool { self.reporters.values.contains { $0.count > 1 } }
+
+    /// The number of positions above 0 that several members have reported.
     var sharedCount: Int { self.sharedPlaces.count }
 
     package mutating func take(_ state: StateDigest, at time: Int64) {
         let place = Place(service: state.service, position: state.position)
         let report = Report(state: state, time: time)
-        self.reporters.insert(state.member)
+        if state.coversEntries { self.reporters[state.service, default: []].insert(state.member) }
         guard let first = self.firstReports[place] else {
             self.firstReports[place] = report
             return
         }
-        if first.state.member != state.member {
+        if first.state.member != state.member, state.coversEntries {
             self.sharedPlaces.insert(place)
             self.compared.formUnion([first.state.member, state.member])
         }

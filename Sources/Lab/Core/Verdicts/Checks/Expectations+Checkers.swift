@@ -6,8 +6,12 @@ import Timelines
 
 extension Expectations {
     /// One result for each expectation, in the order of the reports.
-    func results(of data: DataCheck, model: any DataModel, course: RunCourse) -> [ExpectationResult]
-    {
+    func results(
+        of data: DataCheck,
+        model: any DataModel,
+        course: RunCourse,
+        digests: DigestComparison
+    ) -> [ExpectationResult] {
         let checks = data.results
         let load = LoadTally(of: course.history)
         let checksAPIReads = self.apiReads && self.linearizable
@@ -39,8 +43,7 @@ extension Expectations {
         for limit in self.limits(in: course) { checkers.append(limit) }
         checkers.append(self.failedRequests)
         if self.agreement { checkers.append(AgreementChecker()) }
-        let digests = DigestComparison(of: course.history)
-        if !digests.reporters.isEmpty { checkers.append(DigestChecker(comparison: digests)) }
+        if !digests.isEmpty { checkers.append(DigestChecker(comparison: digests)) }
         if self.progress { checkers.append(ProgressChecker()) }
         var results = checkers.compactMap(\.self).map { checker in
             guard let feature = checker.feature, course.history.storeLacks(feature.rawValue) else {

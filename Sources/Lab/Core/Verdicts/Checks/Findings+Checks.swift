@@ -16,12 +16,13 @@ extension Findings {
         known: CheckOutcome
     ) {
         let operations = OperationReview(data, in: course, held: expectations)
-        let results = expectations.results(of: data, model: model, course: course)
+        let digests = DigestComparison(of: course.history)
+        let results = expectations.results(of: data, model: model, course: course, digests: digests)
             .map(operations.weighed)
         let finalReads = FinalReadReview(of: course, model: model)
         var findings = Findings(
             numbering:
-                course.ownChecks + course.memberChecks + [
+                course.ownChecks + course.memberChecks(digests: digests) + [
                     CheckResult(.nothingKnown, known), operations.result, finalReads.result,
                     LeaderReview(course: course).result(beside: results),
                     CheckResult(
@@ -89,7 +90,7 @@ extension RunCourse {
     }
 
     /// The checks of the members that apply whatever a run expects.
-    fileprivate var memberChecks: [CheckResult] {
+    fileprivate func memberChecks(digests: DigestComparison) -> [CheckResult] {
         let crashes = CrashReview(of: self)
         let startLimits = StartLimitReview(of: self)
         return [
@@ -103,7 +104,7 @@ extension RunCourse {
                 .membersAgree,
                 violations: [
                     AgreementChecker.difference(in: self),
-                    DigestComparison(of: self.history).violation(in: self.history),
+                    digests.violation(in: self.history),
                 ]
             ),
         ]

@@ -18,8 +18,7 @@ package struct SearchMemory: Sendable {
     /// The times without a leader that an election ended, in nanoseconds.
     private var elections: [Int64] = []
     private var logLines = LogLineCounts()
-    /// Whether a run has ended in which no member gave a digest.
-    private(set) var lacksDigests = false
+    private var hasDigests = false
     /// Whether a thread was held at a function, which needs a compiled program with symbols.
     private(set) var hasFunctions = false
     private var runs = 0
@@ -29,12 +28,17 @@ package struct SearchMemory: Sendable {
     /// Learns from a run, with the lines of its members' logs and their times on the run's clock.
     package mutating func learn(from course: RunCourse, logs: [(time: Int64, text: String)]) {
         let times = TimeSamples(of: course).elections.filter(\.isWhole).compactMap(\.bounds.most)
-        self.elections = Array((self.elections + times).suffix(Self.electionsMax))
-        self.lacksDigests = course.history.events(of: StateDigest.self).isEmpty
+        // A lab that asks for roles through the clients sees no leader while they are cut off.
+        if !course.faults.contains(where: { $0.fault == .cut(.all, .clients, oneWay: false) }) {
+            self.elections = Array((self.elections + times).suffix(Self.electionsMax))
+        }
+        self.hasDigests =
+            self.hasDigests
+            || course.history.events(of: StateDigest.self).contains(where: \.event.coversEntries)
         self.runs += 1
         self.hasFunctions =
             self.hasFunctions
-            || course.faults.contains { $0.fault.crashPoint == .anyFunction && !$0.missedItsPoint }
+            || course.faults.contains { $0.fault.crashPoint == .anyFunction && $0.tookEffect }
         let phases = course.history.events(of: RunPhase.self)
         guard let start = phases.first(where: { $0.event == .load })?.time,
             let end = phases.first(where: { $0.event == .recovery })?.time, start < end
@@ -49,6 +53,9 @@ package struct SearchMemory: Sendable {
             }
         )
     }
+
+    /// Whether runs have ended, and none had a digest above position 0.
+    package var lacksDigests: Bool { self.runs > 0 && !self.hasDigests }
 
     /// Whether a run should try to hold a thread at a function, to see if that works.
     var looksForFunctions: Bool { !self.hasFunctions && self.runs < Self.runsForFunctions }
