@@ -50,6 +50,31 @@ import Verdicts
         #expect(set.report.reasons[0].contains("known issue") == (issue != nil))
     }
 
+    @Test func `a hang on an overloaded machine is no finding until it is confirmed`() {
+        func isFinding(_ finding: SearchFinding) -> Bool {
+            var set = RunSet(experiment: "search", reproduce: "", planned: 1)
+            (set.runs, set.findings) = ([RunSample(verdict: .holds, sentence: "")], [finding])
+            #expect(set.report.status == (finding.isHang ? .inconclusive : .violated))
+            return set.report.reasons[0] != "The search has no finding."
+        }
+        var hang = SearchFinding(
+            symptom: "no-recovery",
+            sentence: "",
+            foundAfter: 0,
+            directory: "a"
+        )
+        var loss = SearchFinding(symptom: "lost-write", sentence: "", foundAfter: 0, directory: "b")
+        loss.add(seed: 1, wasOverloaded: true)
+        hang.add(seed: 1, wasOverloaded: true)
+        hang.addReplay(hasSymptom: false)
+        #expect(isFinding(loss) && !isFinding(hang))
+        var repeated = hang
+        repeated.add(seed: 2, wasOverloaded: false)
+        repeated.add(seed: 3, wasOverloaded: true)
+        hang.addReplay(hasSymptom: true)
+        #expect(isFinding(hang) && isFinding(repeated))
+    }
+
     @Test(arguments: [(["b"], RunStatus.holds), (["a", "b"], .inconclusive)])
     func `a search needs each required text in one run`(_ second: [String], _ status: RunStatus) {
         var set = RunSet(experiment: "search", reproduce: "", planned: 2)

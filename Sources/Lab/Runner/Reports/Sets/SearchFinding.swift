@@ -22,6 +22,8 @@ package struct SearchFinding: Sendable, Codable {
     package var isShrunk: Bool?
     package var replays = 0
     package var reproduced = 0
+    /// True for a hang that is no finding yet, because the machine was overloaded and no replay had it.
+    package var isUnconfirmed: Bool?
 
     package init(symptom: String, sentence: String, foundAfter: Int64, directory: String) {
         self.symptom = symptom
@@ -33,6 +35,19 @@ package struct SearchFinding: Sendable, Codable {
     /// Whether the cluster only hung, which a slow machine can also cause.
     package var isHang: Bool {
         ["no-progress", "no-recovery", "unfinished-run"].contains(self.symptom)
+    }
+
+    package mutating func add(seed: UInt64, wasOverloaded: Bool) {
+        let hasNoProof = self.seeds.isEmpty || self.isUnconfirmed == true
+        self.isUnconfirmed = self.isHang && wasOverloaded && hasNoProof ? true : nil
+        self.seeds.append(seed)
+    }
+
+    package mutating func addReplay(hasSymptom: Bool) {
+        self.replays += 1
+        guard hasSymptom else { return }
+        self.reproduced += 1
+        self.isUnconfirmed = nil
     }
 
     package var title: String {

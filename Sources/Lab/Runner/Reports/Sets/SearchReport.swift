@@ -7,10 +7,13 @@ struct SearchReport: SetResult {
     let set: RunSet
     /// Those without a known issue come first.
     private let findings: [SearchFinding]
+    private let unconfirmedHangs: [SearchFinding]
 
     init(set: RunSet, findings: [SearchFinding]) {
         self.set = set
-        self.findings = findings.filter { $0.issue == nil } + findings.filter { $0.issue != nil }
+        let confirmed = findings.filter { $0.isUnconfirmed != true }
+        self.findings = confirmed.filter { $0.issue == nil } + confirmed.filter { $0.issue != nil }
+        self.unconfirmedHangs = findings.filter { $0.isUnconfirmed == true }
     }
 
     /// A search tolerates one inconclusive run in ten, and a hang is a finding without a violation.
@@ -23,7 +26,8 @@ struct SearchReport: SetResult {
         }
         let isDecided =
             self.set.isComplete && runs.count { $0.verdict == .inconclusive } * 10 <= runs.count
-        return isDecided && self.findings.isEmpty && self.unloggedTexts.isEmpty
+        return isDecided && self.findings.isEmpty && self.unconfirmedHangs.isEmpty
+            && self.unloggedTexts.isEmpty
             && !self.lacksSecondHolder
             ? .holds : .inconclusive
     }
@@ -73,6 +77,9 @@ struct SearchReport: SetResult {
         ]
         if let shard = self.set.search?.shard, shard != .whole {
             sentences.append("This is shard \(shard) only.")
+        }
+        sentences += self.unconfirmedHangs.map {
+            "\(Figures.quantity($0.seeds.count, "run")) hung on an overloaded machine, which no replay has confirmed; see \($0.directory)."
         }
         sentences += self.unloggedTexts.map { "No run logged \"\($0.escapingControls)\"." }
         if self.lacksSecondHolder {

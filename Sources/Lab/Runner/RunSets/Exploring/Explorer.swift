@@ -208,7 +208,8 @@ package struct Explorer: Sendable {
             }
             ahead = ahead ?? take()
             try pace.write(set, to: self.directory, isUrgent: set.findings?.count != findings)
-            self.printProgress(result, findings: set.findings?.count ?? 0, at: time)
+            let confirmed = set.findings?.count { $0.isUnconfirmed != true }
+            self.printProgress(result, findings: confirmed ?? 0, at: time)
             if failures == SetRunner.failuresMax, set.findings?.isEmpty == true {
                 throw SetRunner.failure(
                     of: "\(failures) runs in a row",
@@ -335,7 +336,7 @@ package struct Explorer: Sendable {
             // Another kind of violation under one label may be another bug.
             let isNewKind = !findings[index].kinds.contains(symptom.kind)
             if isNewKind { findings[index].kinds.append(symptom.kind) }
-            findings[index].seeds.append(result.seed)
+            findings[index].add(seed: result.seed, wasOverloaded: result.course?.wasLabLate ?? true)
             if findings[index].seeds.count == 1 {
                 findings[index].size = try? RecordedRun(named: result.child.path).experiment
                     .sizeRank

@@ -154,11 +154,9 @@ struct FindingFolder {
                 printer.say("\(symptom): a replay failed, and is not counted: \(failure)")
                 return true
             }
-            self.finding.replays += 1
-            if sample.violations.contains(symptom) {
-                self.finding.reproduced += 1
-                if self.finding.reproduced == 1 { try self.fill(from: child.path) }
-            }
+            let hasSymptom = sample.violations.contains(symptom)
+            self.finding.addReplay(hasSymptom: hasSymptom)
+            if hasSymptom, self.finding.reproduced == 1 { try self.fill(from: child.path) }
             try child.deleteFiles()
             printer.say(
                 "\(symptom): reproduced in \(self.finding.reproduced) of \(Figures.quantity(self.finding.replays, "replay"))"
@@ -237,6 +235,9 @@ struct FindingFolder {
                 ? nil
                 : "`original.yaml` is the experiment before shrinking, which may fail more often.",
             self.finding.counts,
+            self.finding.isUnconfirmed == true
+                ? "This is no finding yet: the machine was overloaded, and no replay has confirmed the hang."
+                : nil,
             "`report.html` shows the run, and `history.jsonl` has every request and response of the workload.",
             recorded.experiment.isAudited
                 ? "The audit runs on a healthy cluster, and its requests are not recorded." : nil,

@@ -127,6 +127,9 @@ package struct ShardMerger {
             var finding = smallest.finding
             (finding.sentence, finding.foundAfter) = (first.sentence, first.foundAfter)
             finding.seeds = group.flatMap(\.finding.seeds).distinct
+            if group.contains(where: { $0.finding.isUnconfirmed != true }) {
+                finding.isUnconfirmed = nil
+            }
             finding.kinds = group.flatMap(\.finding.kinds).distinct
             finding.directory = Symptom.folder(for: symptom, number: findings.count + 1)
             self.copy(smallest.finding.directory, of: smallest.source, to: finding.directory)

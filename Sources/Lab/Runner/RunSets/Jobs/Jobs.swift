@@ -22,9 +22,8 @@ package final class Jobs: Sendable {
     var count: Int { self.state.withLock { $0.current } }
     var isFixed: Bool { self.state.withLock { $0.isFixed } }
 
-    /// A run counts as late well before its delays would make it Inconclusive.
     func note(_ run: Judgement) {
-        let wasLate = run.course.delay?.length ?? 0 > LabDelay.lengthMax / 2
+        let wasLate = run.course.wasLabLate
         let (before, after) = self.state.withLock { state in
             let before = state.current
             state.noteRun(wasLate: wasLate)
@@ -55,4 +54,9 @@ package final class Jobs: Sendable {
             }
         }
     }
+}
+
+extension RunCourse {
+    /// Whether the machine was overloaded, which shows well before the delays would make the run Inconclusive.
+    var wasLabLate: Bool { self.delay?.length ?? 0 > LabDelay.lengthMax / 2 }
 }
