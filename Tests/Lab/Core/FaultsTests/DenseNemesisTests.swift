@@ -35,6 +35,54 @@ import Testing
         #expect(!pairs.isEmpty && pairs.allSatisfy { !$0.fault.mayCollide(with: $1.fault) })
     }
 
+    @Test func `it can end one process at a time, and leave time to recover`() {
+        let kinds: [FaultKind] = [.kill, .stop, .restart, .failedSync]
+        let steps = self.steps {
+            $0.choices += kinds.map { Nemesis.Choice($0, weight: 2) }
+            ($0.endsOneAtATime, $0.logText) = (true, "granted vote")
+        }.filter { kinds.contains($0.fault.kind) }
+        #expect(steps.count > 30 && steps.allSatisfy { $0.condition == nil })
+        #expect(Set(steps.map(\.fault.targets)) == [[.leader], [.any]])
+        for (earlier, later) in zip(steps, steps.dropFirst()) {
+            #expect(later.at >= (earlier.end ?? earlier.at) + 2 * Self.second)
+        }
+    }
+
+    @Test func `faults go on in spells without load, which take less than half of the time`() {
+        let steps = self.steps { $0.cutsOffClients = true }
+        let spells = steps.filter { $0.fault == .cut(.all, .clients, oneWay: false) }
+        let length = spells.compactMap(\.duration).reduce(0, +)
+        #expect((100 * Self.second...200 * Self.second).contains(length))
+        let kills = steps.filter { $0.fault.kind == .kill }.map(\.at)
+        #expect(spells.contains { kills.contains(where: ($0.at..<($0.end ?? .max)).contains) })
+    }
+
+    @Test func `every drawn fault can be read from its description`() throws {
+        let kinds: [FaultKind] = [.stop, .restart, .delay, .powerLoss, .slow, .cut, .blackhole]
+        let steps = self.steps {
+            $0.choices += kinds.map { Nemesis.Choice($0, weight: 2) }
+            $0.crashPoints = [nil, .anySync, .anyFunction]
+            ($0.reorders, $0.strobesClocks, $0.cutsOffClients) = (true, true, true)
+        }
+        #expect(steps.count { $0.fault.process?.point != nil } > 30)
+        for fault in steps.map(\.fault) { #expect(try Fault(parsing: "\(fault)") == fault) }
+    }
+
+    @Test(arguments: [("sync", true), ("write", true), ("sync:log", false), ("sync#9", false)])
+    func `an optional step waits briefly for a call on any file`(text: String, isBrief: Bool) throws
+    {
+        let point = try CrashPoint(parsing: text)
+        #expect(point.waitMax(isOptional: true) == (isBrief ? 3 : 30) * Self.second)
+        #expect(point.waitMax(isOptional: false) == 30 * Self.second)
+    }
+
+    @Test(arguments: [("kill n1", true), ("remove n1", false)])
+    func `an audited run skips faults, but no operation`(text: String, isSkipped: Bool) throws {
+        let step = ScheduledFault(at: 0, fault: try Fault(parsing: text), isOptional: true)
+        #expect(step.mayBeSkipped(isAudited: false))
+        #expect(step.mayBeSkipped(isAudited: true) == isSkipped)
+    }
+
     @Test func `partitions go on while messages are reordered`() {
         let steps = self.steps { $0.reorders = true }
         #expect(steps[0].fault.link?.effect.reorders == true && steps[0].end == 498 * Self.second)

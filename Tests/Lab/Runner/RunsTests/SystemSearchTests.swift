@@ -26,6 +26,7 @@ import Verdicts
         promises: String = "",
         service: String = "",
         damagesDisks: Bool = false,
+        excluded: [FaultKind] = [],
         seeds: UInt64 = 20
     ) throws -> [Experiment] {
         let shell = try Shell()
@@ -33,6 +34,7 @@ import Verdicts
         try shell.write(file, to: "system.yaml")
         var space = try SearchSpace(cluster: shell.path("system.yaml"), store: nil)
         space.damagesDisks = damagesDisks
+        space.excludedKinds = excluded
         return try (UInt64(1)...seeds).map {
             try Experiment.load(space.writeExperiment(seed: $0, to: shell.path("try.yaml")))
         }
@@ -56,6 +58,18 @@ import Verdicts
         let counts = try self.draws(promises: "failoverTime: 3s", service: "role: [cat]", seeds: 60)
             .map(\.steps.count)
         #expect(counts.count { $0 >= 12 } >= 40 && counts.contains { $0 <= 3 }, "\(counts)")
+    }
+
+    @Test func `without power losses, no draw kills several members`() throws {
+        let kills = try self.draws(excluded: [.powerLoss]).flatMap(\.steps).map(\.fault)
+            .filter(\.keepsDown)
+        #expect(!kills.isEmpty && kills.allSatisfy { $0.targets.count == 1 })
+    }
+
+    @Test func `some draws have spells without load`() throws {
+        let draws = try self.draws(promises: "failoverTime: 3s", seeds: 40)
+        let count = draws.count { $0.steps.contains { "\($0.fault)" == "cut @all @clients" } }
+        #expect((1...16).contains(count), "\(count)")
     }
 
     @Test func `a search keeps the nemesis of its experiment`() throws {

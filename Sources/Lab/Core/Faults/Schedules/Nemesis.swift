@@ -58,8 +58,12 @@ public struct Nemesis: Codable, Hashable, Sendable {
     package var rotatesLeader = false
     /// Whether half of its clock jumps are strobes.
     package var strobesClocks = false
-    /// If set, a dense nemesis only replaces leaders, each while one of its threads is held at this point.
+    /// If set, a dense nemesis only holds a thread of the leader at this point, and isolates the leader.
     package var heldPoint: CrashPoint?
+    /// Whether a dense nemesis ends only one process at a time, for a system that keeps its data in memory.
+    package var endsOneAtATime = false
+    /// Whether a dense nemesis sometimes cuts off all clients, so that its faults also hit idle members.
+    package var cutsOffClients = false
 
     public init(
         choices: [Choice],

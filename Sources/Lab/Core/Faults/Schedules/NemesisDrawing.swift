@@ -17,6 +17,10 @@ struct NemesisDrawing {
     private var active: [Active] = []
     /// The member that the previous fault named.
     private var lastMember: String?
+    /// The time by which the member whose process ended last should have its data again.
+    private var recoveredAt: Int64 = 0
+    /// The end of the last spell without load.
+    private var loadedSince: Int64 = 0
 
     init(nemesis: Nemesis, members: [String], seed: UInt64) {
         self.nemesis = nemesis
@@ -36,7 +40,9 @@ struct NemesisDrawing {
         var now = self.draw(from: self.nemesis.interval)
         while now < last {
             self.active.removeAll { $0.end <= now }
-            if let step = self.step(at: now, last: last) {
+            if let step = self.spellWithoutLoad(at: now, last: last)
+                ?? self.step(at: now, last: last)
+            {
                 steps += [step] + self.trigger(for: step, last: last)
             }
             // An interval of no time would try every nanosecond.
@@ -45,13 +51,15 @@ struct NemesisDrawing {
         return steps
     }
 
-    /// A thread of the leader is held, another member takes over, and the thread goes on after the link's heal.
+    /// A thread of the leader is held for longer than the isolation that follows.
+    ///
+    /// Each step finds the leader by itself, so a hold that stops the heartbeats gets the successor isolated.
     private static func holds(
         at point: CrashPoint,
         failover: Int64,
         until last: Int64
     ) -> [ScheduledFault] {
-        // The lab needs this long to find a function and hold its thread.
+        // The lab usually needs this long to find a function and hold its thread.
         let lead: Int64 = 700_000_000
         let hold = lead + 3 * failover
         return stride(from: failover, through: last - hold, by: Int(hold + failover)).flatMap {
@@ -70,6 +78,18 @@ struct NemesisDrawing {
                 ),
             ]
         }
+    }
+
+    /// Without writes the members' logs stay equal, so that each of them can win an election.
+    private mutating func spellWithoutLoad(at now: Int64, last: Int64) -> ScheduledFault? {
+        let fault = Fault.cut(.all, .clients, oneWay: false)
+        guard self.nemesis.cutsOffClients, let failover = self.nemesis.failover,
+            now >= self.loadedSince + 6 * failover, now + 4 * failover <= last,
+            self.hasRoom(for: fault)
+        else { return nil }
+        self.loadedSince = now + 4 * failover
+        self.active.append(Active(end: self.loadedSince, fault: fault))
+        return ScheduledFault(at: now, fault: fault, duration: 4 * failover, isOptional: true)
     }
 
     private mutating func reordering(until last: Int64) -> [ScheduledFault] {
@@ -159,7 +179,14 @@ struct NemesisDrawing {
         guard let choice = self.choice() else { return nil }
         let duration = self.duration(of: choice)
         guard var fault = self.fault(choice.kind).flatMap({ self.aimed($0) }) else { return nil }
-        if let text = self.nemesis.logText, fault.canHitGroups, self.random.chance(0.5) {
+        let goesAlone = self.isDense && self.nemesis.endsOneAtATime && fault.endsProcesses
+        if goesAlone {
+            guard now >= self.recoveredAt else { return nil }
+            // In a run, a fault on a role waits for a late one on any member.
+            if !fault.needsLeader { fault = fault.aimed(at: [.any]) }
+        }
+        let mayHitOthers = fault.canHitGroups && !goesAlone
+        if let text = self.nemesis.logText, mayHitOthers, self.random.chance(0.5) {
             var step = ScheduledFault(
                 at: now,
                 fault: fault.aimed(at: [.trigger]),
@@ -169,13 +196,13 @@ struct NemesisDrawing {
             step.condition = .log(text: text)
             return step
         }
-        if self.isDense, fault.canHitGroups, self.random.chance(0.2) {
+        if self.isDense, mayHitOthers, self.random.chance(0.2) {
             fault = fault.aimed(at: self.group())
         }
-        guard self.active.count < self.nemesis.overlap,
-            !self.active.contains(where: { self.isHindered(fault, by: $0.fault) }),
-            !(fault.isInstant && fault.link != nil) || self.active.isEmpty
-        else { return nil }
+        guard self.hasRoom(for: fault) else { return nil }
+        if goesAlone, let failover = self.nemesis.failover {
+            self.recoveredAt = now + (fault.isInstant ? 0 : duration) + 2 * failover
+        }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
         self.mayBeLate =
             self.mayBeLate || fault.runsToCompletion || fault.has(.fillsQuota)
@@ -195,6 +222,12 @@ struct NemesisDrawing {
     }
 
     private var isDense: Bool { self.nemesis.failover != nil }
+
+    private func hasRoom(for fault: Fault) -> Bool {
+        self.active.count < self.nemesis.overlap
+            && !self.active.contains { self.isHindered(fault, by: $0.fault) }
+            && (!(fault.isInstant && fault.link != nil) || self.active.isEmpty)
+    }
 
     private func isHindered(_ fault: Fault, by other: Fault) -> Bool {
         guard !self.isDense else { return fault.mayCollide(with: other) }
@@ -277,6 +310,10 @@ struct NemesisDrawing {
 }
 
 extension Fault {
+    fileprivate var endsProcesses: Bool {
+        self.rules.mayEndProcesses || self.process != nil && !self.has(.freezes)
+    }
+
     /// Whether it makes as much sense on any members, and on several at once, as on its own.
     fileprivate var canHitGroups: Bool {
         if case .around = self.link?.topology { return true }

@@ -21,6 +21,15 @@ extension SwarmDrawing {
         return max(500, time / Self.millisecond) * Self.millisecond
     }
 
+    /// The manual tells users to exclude power losses if their system keeps its data in memory.
+    private var mayLackFiles: Bool { self.excludedKinds.flatMap(\.traits).contains(.cutsPower) }
+
+    /// True for one seed of five.
+    private var hasSpellsWithoutLoad: Bool {
+        var random = SeededRandom(seed: self.seed ^ "spells".stableHash)
+        return random.chance(0.2)
+    }
+
     /// The experiment with a dense schedule of these kinds, none of which is an operation.
     ///
     /// Each run has only some of the further means, because all of them at once find less.
@@ -47,6 +56,10 @@ extension SwarmDrawing {
         nemesis.rotatesLeader =
             !cluster.hasEtcdAPI && self.memory.lacksDigests && possible.contains(.pause)
             && nemesis.avoidsLeader != true && cluster.replicas.count > 1
+        nemesis.endsOneAtATime = self.mayLackFiles
+        nemesis.cutsOffClients =
+            self.hasSpellsWithoutLoad && possible.contains(.cut) && cluster.replicas.count > 1
+            && capabilities.obstacle(to: .cut(.all, .clients, oneWay: false)) == nil
         self.aim(&nemesis, among: possible, on: cluster)
         var experiment = original
         experiment.seed = self.seed
@@ -69,8 +82,12 @@ extension SwarmDrawing {
             duration: Self.second / 2,
             isOptional: true
         )
+        // A fault on its process could make the tracer fail.
+        let besideTrial = schedule.steps.filter {
+            $0.at >= trial.end ?? 0 || !$0.fault.mayCollide(with: trial.fault)
+        }
         experiment.steps = capabilities.possibleSteps(
-            among: (looksForFunctions ? [trial] : []) + schedule.steps
+            among: looksForFunctions ? [trial] + besideTrial : schedule.steps
         )
         return experiment
     }
@@ -118,6 +135,7 @@ extension SwarmDrawing {
         let capabilities = cluster.capabilities(.planned, instances: original.instances)
         var nemesis = nemesis.fitted(to: capabilities, failover: self.failover(of: cluster))
         nemesis.choices.removeAll { self.excludedKinds.contains($0.kind) }
+        nemesis.endsOneAtATime = self.mayLackFiles
         var experiment = original
         experiment.seed = self.seed
         experiment.disturbance = .schedule(
