@@ -28,15 +28,11 @@ struct PossibleClaims {
         }
         let interval = history.pollInterval
         let claims = Dictionary(grouping: claims, by: \.member)
-        let failures = Dictionary(
-            grouping: history.events(of: FailedPolls.self).map(\.event),
-            by: \.member
-        )
+        let failures = Dictionary(grouping: history.failedPolls, by: \.member)
         self.interval = interval
         self.members = Set(claims.keys).union(failures.keys).sorted().map { name in
             let own = claims[name] ?? []
-            let failed = Dictionary((failures[name] ?? []).map { ($0.since, $0) }) { $1 }.values
-                .sorted { $0.since < $1.since }
+            let failed = failures[name] ?? []
             let spans = timeline.spans(of: name)
             let still = spans.filter { [.down, .paused].contains($0.state) }.map(\.time).merged
             let removals = faults.filter {
@@ -108,6 +104,14 @@ struct PossibleClaims {
 }
 
 extension History {
+    /// The last report of each series of failed polls, in order of their starts.
+    var failedPolls: [FailedPolls] {
+        let reports = self.events(of: FailedPolls.self).map(\.event)
+        return Dictionary(grouping: reports, by: \.member).values.flatMap { own in
+            Dictionary(own.map { ($0.since, $0) }) { $1 }.values
+        }.sorted { ($0.since, $0.member) < ($1.since, $1.member) }
+    }
+
     /// The pause between two polls of a member's role, in nanoseconds.
     var pollInterval: Int64 {
         self.hasEtcdAPI ? LeaderTracker.pollInterval : RoleTracker.pollInterval

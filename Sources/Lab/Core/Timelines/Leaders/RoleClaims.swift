@@ -270,7 +270,12 @@ extension ClusterStates.State {
 
     /// Whether they leave it with at most half of the running voters.
     fileprivate func lacksMajority(_ member: String) -> Bool {
-        let awake = self.cluster.awake
+        self.lacksMajority(member, among: self.cluster.members)
+    }
+
+    /// The same among the members of any service.
+    func lacksMajority(_ member: String, among peers: [String]) -> Bool {
+        let awake = peers.filter(self.isAwake)
         return 2 * awake.count { self.cluster.hear(member, $0) } <= awake.count
     }
 }

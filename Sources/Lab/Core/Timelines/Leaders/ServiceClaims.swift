@@ -6,6 +6,9 @@ import LabEvents
 ///
 /// No request shows whether its claimant leads, so there are only the polls, the processes and the links.
 struct ServiceClaims {
+    /// A claim, or the rest of one that has outlasted its successor's.
+    private typealias KeptClaim = (claim: LeaderClaim, isResumed: Bool)
+
     let name: String
     private(set) var vacancies: [Vacancy] = []
 
@@ -19,18 +22,23 @@ struct ServiceClaims {
     ) -> [ServiceClaims] {
         let voters = Set(timeline.voters.flatMap(\.members))
         let others = claims.ofMembers.filter { !$0.service.isEmpty && !voters.contains($0.member) }
-        let failures = history.events(of: FailedPolls.self).map(\.event).filter { $0.before != nil }
+        let failures = history.failedPolls
         let services = MemberServices(in: history)
         return Dictionary(grouping: others, by: \.service).sorted { $0.key < $1.key }.map {
             name,
             own in
-            let unanswered = failures.filter { $0.service == name }.map {
-                $0.after..<max($0.after, $0.before ?? end)
+            // A member that is frozen or down does not lead, whatever it would answer.
+            let unanswered = failures.filter { $0.service == name }.flatMap { polls in
+                states.periods(within: polls.after..<max(polls.after, polls.before ?? end)) {
+                    $0.isAwake(polls.member)
+                }
             }
+            let listed = timeline.members.map(\.name).filter { services.service(of: $0) == name }
+            let members = (listed + own.map(\.member)).distinct
             return ServiceClaims(
                 name,
-                members: timeline.members.map(\.name).filter { services.service(of: $0) == name },
-                claims: Self.withoutStale(own, states),
+                members: members,
+                kept: Self.withoutStale(own, among: members, states),
                 unanswered: unanswered.merged,
                 states,
                 until: end
@@ -39,31 +47,47 @@ struct ServiceClaims {
     }
 
     /// Leaves out each claim that comes and goes while a connected member keeps the role, as a deposed leader's does.
+    ///
+    /// A claim that outlasts its successor's is resumed after it.
     private static func withoutStale(
         _ claims: [LeaderClaim],
+        among members: [String],
         _ states: ClusterStates
-    ) -> [LeaderClaim] {
-        var kept: [LeaderClaim] = []
-        for claim in claims {
-            if let leader = kept.last, claim.hasEnded, claim.until < leader.until {
-                let state = states.state(at: claim.since)
-                let isCut = state.cluster.silent.contains { $0.names.contains(leader.member) }
-                if state.isAwake(leader.member), !isCut { continue }
+    ) -> [KeptClaim] {
+        var kept: [KeptClaim] = []
+        func resume(until time: Int64) {
+            while let last = kept.last?.claim, last.hasEnded, last.latestEnd <= time,
+                var earlier = kept.last(where: { $0.claim.until > last.latestEnd })?.claim
+            {
+                (earlier.after, earlier.since) = (last.until, last.latestEnd)
+                kept.append((earlier, true))
             }
-            kept.append(claim)
         }
+        for claim in claims {
+            resume(until: claim.after ?? claim.since - RoleTracker.pollInterval)
+            if let leader = kept.last?.claim, claim.hasEnded, claim.until < leader.until {
+                let state = states.state(at: claim.since)
+                if state.isAwake(leader.member), !state.lacksMajority(leader.member, among: members)
+                {
+                    continue
+                }
+            }
+            kept.append((claim, false))
+        }
+        resume(until: .max)
         return kept
     }
 
     private init(
         _ name: String,
         members: [String],
-        claims: [LeaderClaim],
+        kept: [KeptClaim],
         unanswered: [Range<Int64>],
         _ states: ClusterStates,
         until end: Int64
     ) {
         self.name = name
+        let claims = kept.map(\.claim)
         var earliest = Int64.min
         for (index, old) in claims.enumerated() {
             let new = claims[(index + 1)...].first
@@ -80,7 +104,16 @@ struct ServiceClaims {
             let isStopped = stills.first.map { $0.lowerBound <= old.before ?? .max } ?? false
             let lastSeen = isStopped ? stills[0].lowerBound : min(old.until, new?.after ?? stop)
             let time = min(max(earliest, lastCut?.lowerBound ?? lastSeen), lastSeen, stop)..<stop
-            let loss = isStopped ? lastSeen : old.before ?? old.until + RoleTracker.pollInterval
+            guard time.lowerBound >= earliest else { continue }
+            earliest = stop
+            if let new, kept[index + 1].isResumed {
+                // No poll shows whether it has led again, or never stopped.
+                var vacancy = Self.doubt(about: new, during: time)
+                vacancy.election.interimClaims = 1
+                self.vacancies.append(vacancy)
+                continue
+            }
+            let loss = isStopped ? lastSeen : old.latestEnd
             let promotion = new.map { $0.after ?? $0.since - RoleTracker.pollInterval } ?? stop
             let denied = unanswered.gaps(in: min(loss, promotion)..<promotion)
             let isSameTerm = new?.member == old.member && new?.term == old.term
@@ -93,11 +126,9 @@ struct ServiceClaims {
                 time: time,
                 error: RoleClaims.resolution
             )
-            guard time.lowerBound >= earliest else { continue }
             self.vacancies.append(
                 Vacancy(election: election, start: time.lowerBound, claimed: denied.gaps(in: time))
             )
-            earliest = stop
         }
         let known = self.vacancies.map(\.election.time).merged
         for (index, claim) in claims.enumerated() {
@@ -124,4 +155,9 @@ struct ServiceClaims {
         )
         return Vacancy(election: election, start: time.lowerBound, claimed: [time])
     }
+}
+
+extension LeaderClaim {
+    /// The end of the first poll without it, if it has ended.
+    fileprivate var latestEnd: Int64 { self.before ?? self.until + RoleTracker.pollInterval }
 }
