@@ -29,7 +29,7 @@ class Request:
         # Beside a program, the keys have a prefix that reports leave out.
         self.key: str = re.sub(r"^(tern[0-9a-f]+x|/.*/)", "", steps[0]["key"])
         self.is_canary = self.key.startswith("canary")
-        self.is_probe = self.key.startswith(("ready", "progress"))
+        self.is_probe = self.key.startswith(("ready", "progress")) or str(steps[0].get("value")).startswith("last.")
         self.writes: list[tuple[str, str]] = [(step["key"], step["value"]) for step in steps if "value" in step]
         self.reads: list[tuple[str, list[str]]] = []
         if self.is_ok and self.is_transaction:

@@ -1,34 +1,94 @@
 import Histories
+import LabEvents
 import Testing
 import Timelines
 import Verdicts
 
 @Suite struct UnservedKeyTests {
+    private func doubts(of history: History) -> [Undecided] {
+        var expectations = Expectations()
+        (expectations.linearizable, expectations.progress) = (false, true)
+        return Judgement(of: history, held: expectations).undecided
+    }
+
+    /// Records a request of the lab, after all others.
+    private func send(_ label: String, _ step: ValueStep, isServed: Bool, in history: inout History)
+    {
+        let time = 30_000 * TimedRun.millisecond + 2 * Int64(history.operations.count)
+        let id = history.invoke(
+            process: History.firstFinalReadProcess + Int32(history.operations.count),
+            member: 0,
+            label: history.label(label),
+            steps: [step],
+            at: time
+        )
+        if isServed {
+            history.complete(id, with: ValueAnswer(matched: true), at: time + 1)
+        } else {
+            history.complete(id, outcome: .fail, error: history.label("read only"), at: time + 1)
+        }
+    }
+
+    /// A third of the keys is refused from 9 s to the end of a load of 15 s, and so is all that n2 gets until 13 s.
+    @Test(arguments: [true, false])
+    func `a shard that never takes a write again is a doubt, however late the heal`(
+        returns: Bool
+    ) throws {
+        var run = ClientLoad(keys: 1_000).run { time, member, key in
+            time >= 9_000 && (key % 3 == 1 || member == 2 && time < 13_000) ? .refused : .served
+        }
+        try run.fault("kill n2", ["n2"], 9_000..<13_000)
+        let lost = Set(
+            stride(from: 1, to: 1_000, by: 3).map { run.history.symbols.intern("k\($0)") }
+        )
+        let keys = run.history.keysToRetry
+        #expect(keys.count == 32)
+        for key in keys {
+            let isServed = returns || !lost.contains(key)
+            let write = ValueStep(.write, key: key, value: key)
+            for attempt in [false, isServed] {
+                self.send(History.retryLabel, write, isServed: attempt, in: &run.history)
+            }
+            if !isServed { break }
+        }
+        let doubt = self.doubts(of: run.history).first { $0.reason == .noRecovery }
+        #expect(doubt?.sentence.contains("\"read only\"") == (returns ? nil : true))
+    }
+
+    @Test func `a key that was written after its failure is not retried`() {
+        let run = ClientLoad(keys: 3).run { time, _, _ in
+            (6_000..<10_000).contains(time) ? .refused : .served
+        }
+        #expect(run.history.keysToRetry.isEmpty)
+    }
+
+    @Test func `the retried writes are no part of the proof of progress`() throws {
+        var history = ClientLoad(keys: 3).run { _, _, _ in .served }.history
+        let plan = ProgressEvent(members: ["n1"], needsOnlyOne: true, watches: [])
+        history.events.append(plan.event(at: 20_000 * TimedRun.millisecond))
+        let key = history.symbols.intern("progress")
+        let write = ValueStep(.write, key: key, value: key)
+        self.send(History.finalLabel, ValueStep(.read, key: key), isServed: true, in: &history)
+        self.send("last-write", write, isServed: true, in: &history)
+        self.send("last-read", ValueStep(.read, key: key), isServed: true, in: &history)
+        self.send(History.retryLabel, write, isServed: true, in: &history)
+        var expectations = Expectations()
+        (expectations.linearizable, expectations.progress) = (false, true)
+        let results = Judgement(of: history, held: expectations).results
+        #expect(results.first { $0.name == .progress }?.status == .holds)
+    }
+
     /// A third of the keys is refused for these milliseconds, of a load of 15 s.
     @Test(arguments: [(9_000..<Int64.max, true), (6_000..<10_000, false), (0..<0, false)])
-    func `a shard that never serves again is a doubt without any limit`(
+    func `a lost shard of an own workload is a doubt without any limit`(
         lost: Range<Int64>,
         isDoubted: Bool
     ) {
-        let run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
+        var run = ClientLoad(keys: 1_000, overtime: 6_000).run { time, _, key in
             lost.contains(time) && key % 3 == 1 ? .refused : .served
         }
-        var expectations = Expectations()
-        (expectations.linearizable, expectations.progress) = (false, true)
-        let doubts = Judgement(of: run.history, held: expectations).undecided
-        #expect(doubts.contains { $0.reason == .noRecovery } == isDoubted)
-    }
-
-    @Test func `frequent errors on keys that are still written are no doubt`() {
-        var count = 0
-        let run = ClientLoad(keys: 3).run { _, _, _ in
-            count += 1
-            return count % 5 < 2 ? .refused : .served
-        }
-        var expectations = Expectations()
-        (expectations.linearizable, expectations.progress) = (false, true)
-        let doubts = Judgement(of: run.history, held: expectations).undecided
-        #expect(!doubts.contains { $0.reason == .noRecovery })
+        run.history.header.append(.init("workload", "own"))
+        #expect(self.doubts(of: run.history).contains { $0.reason == .noRecovery } == isDoubted)
     }
 
     @Test func `a lost shard with the canary's key violates no limit after the load`() throws {

@@ -65,6 +65,24 @@ import Testing
         #expect(try Files.readText(shell.path("run/history.jsonl")).contains("flag.other:b"))
     }
 
+    @Test func `a key that refused the workload's last write is written again at the end`()
+        async throws
+    {
+        let shell = try self.shell("")
+        let refusal = """
+                if request["op"] == "add" and request["key"] == "s0" and "last" not in request["value"]:
+                    if os.path.exists("sets0") and os.path.getsize("sets0") > 100:
+                        print(json.dumps({"id": request["id"], "outcome": "fail", "error": "full"}), flush=True)
+                        continue
+                with open(
+            """
+        try shell.write(Self.client.replacing("    with open(", with: refusal), to: "client.py")
+        let result = try await shell.ternWithoutRoot("run try.yaml --out run")
+        #expect(result.status == 0, "\(self.words(of: result))")
+        let history = try Files.readText(shell.path("run/history.jsonl"))
+        #expect(history.ranges(of: #""f":"retry""#).count == 1)
+    }
+
     @Test(arguments: [
         ("schedule: [{at: 1s, fault: kill @leader}]", "has several leaders; name a member"),
         ("expectations: {newLeaderWithin: 1s}", "and one leader"),

@@ -34,7 +34,7 @@ package struct FinalProgress: Sendable {
     package init?(of history: History) {
         guard let (start, plan) = history.events(of: ProgressEvent.self).last else { return nil }
         let own = history.operations.filter {
-            $0.process >= History.firstFinalReadProcess && !$0.isCanary
+            history.labLabel(of: $0).map { $0 != History.retryLabel } ?? false
         }
         let writes = own.filter { $0.call >= start && history.wrote($0) }
         let reads = own.filter { $0.outcome == .ok && history.operationClass($0) == .read }

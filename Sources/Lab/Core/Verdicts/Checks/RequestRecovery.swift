@@ -32,7 +32,7 @@ package struct RequestRecovery {
     package init(of history: History) {
         let faults = history.faults
         guard let firstFault = faults.map(\.requestedStart).min(),
-            let lastHeal = faults.map({ $0.end ?? .max }).max()
+            let lastHeal = faults.lastHeal
         else { return }
         let damaged = history.members.map { faults.haveDamaged($0, at: .max) }
         let expectedErrors = ExpectedErrors(in: history)

@@ -6,24 +6,35 @@ extension RunCourse {
     /// A shorter time may be the rest of a shard's failover.
     private static let recoveryMax: Int64 = 3_000_000_000
 
-    /// The doubt about keys whose writes failed to the end of the load, long after the last heal.
-    ///
-    /// The proof of progress writes only one key, and a shard that refuses writes may still serve the final reads.
+    /// The doubt about keys that take no writes after the last heal, while others do.
     var unservedKeys: Undecided? {
+        self.history.hasOwnWorkload ? self.unservedOwnKeys : self.unwritableKey
+    }
+
+    private var unwritableKey: Undecided? {
+        guard let write = self.history.failedRetry,
+            let key = self.history.valueSteps(of: write).first?.key
+        else { return nil }
+        let name = self.history.symbols.text(of: key).escapingControls
+        let error = self.history.labels[Int(write.error)].escapingControls
+        return Undecided(
+            .noRecovery,
+            "Writes to the key \"\(name)\" still failed at the end of the run, with \"\(error)\", while others"
+                + " succeeded. Read the members' logs, or raise duration if a shard needs more time."
+        )
+    }
+
+    /// The lab does not know the keys of an own workload, so only failures of the load can show their loss.
+    private var unservedOwnKeys: Undecided? {
         guard let outage = self.writes.outages.first(where: { !$0.isClosed && $0.isPartial }) else {
             return nil
         }
-        let lastHeal = self.faults.map { $0.end ?? .max }.max() ?? .min
-        let start = max(outage.time.lowerBound, lastHeal)
+        let start = max(outage.time.lowerBound, self.faults.lastHeal ?? .min)
         guard start < outage.time.upperBound - Self.recoveryMax else { return nil }
         let late = start + Self.recoveryMax..<outage.time.upperBound
-        let served = self.keysWritten(during: late.upperBound - Self.recoveryMax..<late.upperBound)
-        let keptFailing = self.history.operations.contains { operation in
-            guard operation.outcome != .ok, late.contains(operation.call),
-                operation.process < History.firstFinalReadProcess
-            else { return false }
-            let keys = self.history.valueSteps(of: operation).map(\.key)
-            return self.history.hasOwnWorkload || !served.isSuperset(of: keys)
+        let keptFailing = self.history.operations.contains {
+            $0.outcome != .ok && late.contains($0.call)
+                && $0.process < History.firstFinalReadProcess
         }
         guard keptFailing else { return nil }
         return Undecided(
@@ -31,13 +42,5 @@ extension RunCourse {
             "Writes to some keys failed from \(self.clock.moment(outage.time.lowerBound)) to the end of the"
                 + " load, while others succeeded. Read the members' logs, or raise duration if a shard needs more time."
         )
-    }
-
-    private func keysWritten(during time: Range<Int64>) -> Set<Symbol> {
-        let writes = self.history.operations.filter {
-            $0.kind == .values && time.contains($0.call)
-                && self.history.acknowledges($0, as: .write)
-        }
-        return Set(writes.flatMap(self.history.valueSteps).filter(\.verb.isWrite).map(\.key))
     }
 }

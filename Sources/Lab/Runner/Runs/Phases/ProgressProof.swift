@@ -9,7 +9,7 @@ import Workloads
 
 /// The last requests of a run, which show that writes commit, watches deliver and leases expire.
 ///
-/// It only sends and waits. `ProgressChecker` judges the recorded result.
+/// It only sends and waits. `ProgressChecker` and `RunCourse.unservedKeys` judge the recorded result.
 struct ProgressProof {
     private static let second: Int64 = 1_000_000_000
     private static let attempts = 10
@@ -18,6 +18,7 @@ struct ProgressProof {
     private static let leaseGrace = 5 * second
     /// The limit if elections keep renewing the leases.
     private static let leaseWaitMax = 180 * second
+    private static let retryPause = Duration.milliseconds(500)
     private static let key = Array("progress/write".utf8)
 
     /// The clients of the members that served the final read.
@@ -69,6 +70,37 @@ struct ProgressProof {
             attempts: Self.attempts,
             writtenSince: start
         )
+        // No read follows these writes, so they can neither hide a lost write nor count as one.
+        guard self.session.experiment.held.progress, self.session.hasRecovered else {
+            return
+        }
+        let others = self.clients.filter { !writers.map(\.name).contains($0.name) }
+        await self.retryFailedWrites(through: writers + others)
+    }
+
+    /// Writes to one key after another, until the time is over.
+    private func retryFailedWrites(through clients: [FinalClient]) async {
+        let clock = self.recorder.clock
+        let deadline = clock.now + RunFinale.settlingMax
+        for key in self.recorder.inspect(\.keysToRetry) where clock.now < deadline {
+            while await !self.retryWrite(to: key, through: clients) {
+                guard clock.now < deadline, (try? await Task.sleep(for: Self.retryPause)) != nil
+                else { return }
+            }
+        }
+    }
+
+    /// A client may serve only the keys of its own member's shard.
+    private func retryWrite(to key: Symbol, through clients: [FinalClient]) async -> Bool {
+        let model = self.session.experiment.model
+        for client in clients {
+            let isWritten = await client.perform(attempts: 1) { symbols, process in
+                let request = model.write(symbols.intern("last.\(process)"), to: key)
+                return WorkloadOperation(History.retryLabel, request)
+            }
+            if isWritten { return true }
+        }
+        return false
     }
 
     private func writeOnce(through client: FinalClient) async -> Bool {

@@ -1,0 +1,33 @@
+package import Histories
+
+/// The lab's writes, at the very end of a run, to keys on which the workload's last write failed.
+///
+/// The proof of progress writes only one key, and a shard that refuses writes may still serve the final reads.
+extension History {
+    package static let retryLabel = "retry"
+    /// A fault also fails writes to other shards, but hardly so many more than to the lost one.
+    private static let retriedKeysMax = 32
+
+    /// The keys of a system on which no write has succeeded since one of the workload failed, the latest first.
+    package var keysToRetry: [Symbol] {
+        guard !self.hasEtcdAPI, !self.hasOwnWorkload else { return [] }
+        var seen: Set<Symbol> = []
+        var keys: [Symbol] = []
+        for operation in self.operations.reversed() where keys.count < Self.retriedKeysMax {
+            let hasFailed =
+                operation.outcome != .ok && !self.wasWithheld(operation)
+                && operation.process < Self.firstFinalReadProcess
+            guard hasFailed || self.wrote(operation) else { continue }
+            for step in self.valueSteps(of: operation) where step.verb.isWrite {
+                if seen.insert(step.key).inserted, hasFailed { keys.append(step.key) }
+            }
+        }
+        return keys
+    }
+
+    /// The last attempt on the key that never took a write; the lab tries no other after that.
+    var failedRetry: Operation? {
+        let last = self.operations.last { self.labLabel(of: $0) == Self.retryLabel }
+        return last?.outcome == .ok ? nil : last
+    }
+}
