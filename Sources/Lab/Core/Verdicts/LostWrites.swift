@@ -33,7 +33,7 @@ package struct LostWrites: Sendable, Hashable {
     }
 
     private static func finalRead(of history: History) -> Operation? {
-        guard let label = history.labels.firstIndex(of: "final") else { return nil }
+        guard let label = history.labels.firstIndex(of: History.finalLabel) else { return nil }
         return history.operations.last { $0.outcome == .ok && Int($0.label) == label }
     }
 }

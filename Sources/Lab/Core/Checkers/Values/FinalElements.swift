@@ -52,7 +52,7 @@ package struct FinalElements: LostElements {
         var canaryKeys: Set<Symbol> = []
         var readers: Set<Int16> = []
         let finalLabel = history.labels.firstIndex(
-            of: interim == nil ? "final" : History.interimLabel
+            of: interim == nil ? History.finalLabel : History.interimLabel
         )
         let lastAcknowledgement = interim?.start ?? .max
         for (id, operation) in history.operations.enumerated() {

@@ -36,7 +36,7 @@ struct FinalReadReview {
         guard !history.hasOwnWorkload, let plan = history.events(of: ProgressEvent.self).last?.event
         else { return nil }
         let start = history.events(of: RunPhase.self).last { $0.event == .final }?.time ?? .min
-        let label = history.labels.firstIndex(of: "final")
+        let label = history.labels.firstIndex(of: History.finalLabel)
         let served = history.operations.filter {
             Int($0.label) == label && $0.outcome == .ok && $0.call >= start
                 && history.operationClass($0) == .read
@@ -55,7 +55,7 @@ struct FinalReadReview {
     private var unreadableReplicas: (doubts: [Undecided], remarks: [String]) {
         let history = self.course.history
         guard !history.hasEtcdAPI, !history.hasOwnWorkload,
-            let label = history.labels.firstIndex(of: "final")
+            let label = history.labels.firstIndex(of: History.finalLabel)
         else {
             return ([], [])
         }

@@ -27,7 +27,8 @@ struct ProgressChecker: Checker {
         var missing: [String] = []
         let stuck = plan.members.filter { !progress.writers.contains($0) }
         let failedRead = history.operations.last.flatMap { last in
-            readsBack && history.labels[Int(last.label)] == "final" && last.outcome != .ok
+            readsBack && history.labels[Int(last.label)] == History.finalLabel
+                && last.outcome != .ok
                 ? last : nil
         }
         if let failedRead {

@@ -92,7 +92,10 @@ struct RunFinale: Sendable {
     /// Repeats the final reads while a replica may only be behind, and returns the members without them.
     private func readUntilSettled(attempts: Int) async -> [String] {
         let reads = self.session.board.beginWait(for: "the final reads")
-        var silent = await self.readers.readEverything(label: "final", attempts: attempts)
+        var silent = await self.readers.readEverything(
+            label: History.finalLabel,
+            attempts: attempts
+        )
         self.session.board.end(reads)
         let wait = self.session.board.beginWait(for: "the members to catch up")
         defer { self.session.board.end(wait) }
@@ -106,10 +109,12 @@ struct RunFinale: Sendable {
             let next = min(self.recorder.clock.now + pause, deadline)
             guard (try? await self.recorder.clock.sleep(until: next)) != nil else { break }
             let serving = self.readers.filter { !silent.contains($0.name) && !keys.isEmpty }
-            await serving.failing { await $0.read(keys, label: "final", attempts: attempts) }
+            await serving.failing {
+                await $0.read(keys, label: History.finalLabel, attempts: attempts)
+            }
             let again = self.readers.filter { returning.contains($0.name) }
             silent.removeAll(where: returning.contains)
-            silent += await again.readEverything(label: "final", attempts: 1)
+            silent += await again.readEverything(label: History.finalLabel, attempts: 1)
             pause *= 2
         }
         return silent
