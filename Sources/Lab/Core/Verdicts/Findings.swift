@@ -12,14 +12,13 @@ package struct Findings: Sendable {
     /// The violations and the doubts, apart from failed probes, which say nothing of the system.
     package let outcome: CheckOutcome
 
-    /// Combines checks whose findings have their positions already.
-    package init(_ checks: [CheckResult]) {
+    /// Combines checks that are in order, and whose findings have their positions.
+    private init(_ checks: [CheckResult]) {
         func doubts(of checks: [CheckResult]) -> [Undecided] {
             var seen: Set<Int> = []
             return checks.flatMap { zip($0.doubts, $0.doubtPositions) }
                 .filter { seen.insert($1).inserted }.map(\.0)
         }
-        let checks = checks.sorted { $0.claim < $1.claim }
         self.checks = checks
         self.status = checks.reduce(.holds) { $0.combined(with: $1.status) }
         self.expectations = checks.compactMap(\.expectation)
@@ -30,8 +29,10 @@ package struct Findings: Sendable {
         )
     }
 
-    /// Gives each finding a position, by which all later code knows it; equal doubts share one.
-    init(numbering checks: [CheckResult]) {
+    /// Gives each finding a position, by which all later code knows it.
+    ///
+    /// Equal doubts share one. That includes their sentences, which alone name the member or the key.
+    package init(numbering checks: [CheckResult]) {
         let checks = checks.sorted { $0.claim < $1.claim }
         let violations = checks.flatMap(\.violations)
         let positions = Dictionary(

@@ -8,7 +8,7 @@ import Results
 import Testing
 import Verdicts
 
-/// Neither the order of the checks nor their wording decides anything.
+/// The order of the checks decides nothing, and their wording no status.
 @Suite struct IndependentChecksTests {
     enum Run: CaseIterable {
         case holds, lostWrite, exceededLimits, crashesAndLoss, doubts
@@ -59,14 +59,14 @@ import Verdicts
         var random = SeededRandom(seed: 1)
         for _ in 0..<5 {
             let checks = judgement.findings.checks.shuffled(using: &random)
-            let shuffled = Judgement(judgement, findings: Findings(checks))
+            let shuffled = Judgement(judgement, findings: Findings(numbering: checks))
             #expect(shuffled.status == run.status)
             #expect(self.texts(of: RunReport(shuffled, details: RunDetails())) == expected)
         }
     }
 
     @Test(arguments: Run.allCases)
-    func `one word for every finding changes no status, and merges no findings`(_ run: Run) {
+    func `one word for every finding changes no status, violation or reason for doubt`(_ run: Run) {
         let judgement = run.judgement
         let checks = judgement.findings.checks.map { check in
             var check = check
@@ -76,13 +76,12 @@ import Verdicts
             return check
         }
         let result = judgement.result
-        let reworded = Judgement(judgement, findings: Findings(checks)).result
+        let reworded = Judgement(judgement, findings: Findings(numbering: checks)).result
         #expect(reworded.status == run.status)
         #expect(reworded.checks.map(\.status) == result.checks.map(\.status))
-        #expect(reworded.checks.map(\.violation) == result.checks.map(\.violation))
-        #expect(reworded.checks.map(\.doubt) == result.checks.map(\.doubt))
         #expect(reworded.violations.map(\.kind) == result.violations.map(\.kind))
-        #expect(reworded.doubts.map(\.reason) == result.doubts.map(\.reason))
+        // Doubts that have become equal count once.
+        #expect(Set(reworded.doubts.map(\.reason)) == Set(result.doubts.map(\.reason)))
         #expect(reworded.remarks.map(\.kind) == result.remarks.map(\.kind))
     }
 
