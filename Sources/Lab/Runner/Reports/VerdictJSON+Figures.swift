@@ -1,5 +1,6 @@
 import Basics
 import Faults
+import Histories
 import Results
 import Timelines
 import Verdicts
@@ -15,7 +16,7 @@ extension VerdictJSON {
             course.hasObservedLeader
             ? json.elections(times.elections.filter { !$0.isSameTerm }) : .null
         let resolution = JSONText.object([
-            ("elections", .integer(course.electionResolution)),
+            ("elections", .integer(times.electionResolution.nanoseconds)),
             ("writeOutages", .optional(course.writes.resolution)),
             ("readOutages", .optional(course.reads.resolution)),
         ])

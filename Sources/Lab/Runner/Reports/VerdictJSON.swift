@@ -75,7 +75,7 @@ enum VerdictJSON {
             ("witness", .array(witness)),
             (
                 "longestTimeWithoutAction",
-                .optional(report.judgement.course.program.longestGap?.length)
+                .optional(report.times.longestInaction?.least)
             ),
         ])
         return [("program", program)]

@@ -21,6 +21,12 @@ package struct RunTimes: Sendable {
     package var elections: [ElectionTime] = []
     /// The same for the further services of a system, in order of their names.
     package var furtherElections: [ElectionTime] = []
+    /// Nil if no holder of the user's program was lost.
+    package var longestTakeover: Bounds?
+    /// The longest time without an action of the user's program; nil if it never acted.
+    ///
+    /// It has no upper bound if no action followed.
+    package var longestInaction: Bounds?
     package var writes = Requests()
     package var reads = Requests()
     package var electionResolution = TimeResolution(0)

@@ -12,6 +12,11 @@ extension RunTimes {
         self.furtherElections = course.furtherServices.flatMap { leader in
             leader.possibleVacancies.map { ElectionTime(of: $0, in: leader.service, course) }
         }
+        let takeovers = course.program.takeovers.map(\.bounds)
+        self.longestTakeover = takeovers.isEmpty ? nil : takeovers.maximum
+        self.longestInaction = course.program.longestGap.map {
+            Bounds(least: $0.length, most: $0.isLast ? nil : $0.length)
+        }
         self.writes = Requests(of: course.writes, in: course, judgement.writeResolution)
         self.reads = Requests(of: course.reads, in: course, course.reads.timeResolution)
         self.electionResolution = judgement.electionResolution

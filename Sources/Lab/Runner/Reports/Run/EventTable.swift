@@ -115,7 +115,7 @@ struct EventTable {
 
     /// Nil unless a leader outlasted the start of its slow disk.
     private var slowLeaderNote: String? {
-        let resolution = self.report.judgement.course.electionResolution
+        let resolution = self.report.times.electionResolution.nanoseconds
         let hasLateLoss = self.report.outages.contains { row in
             let step = self.report.assessment.step(of: self.report.faults[row.fault])
             guard step?.syncTime != nil, let vacancy = row.vacancy else { return false }

@@ -84,23 +84,21 @@ enum ReportFacts {
     private static func programFigures(of report: RunReport) -> [Fact] {
         let course = report.judgement.course
         guard course.history.program != nil else { return [] }
-        let takeover =
-            course.program.takeovers.isEmpty ? nil : course.program.takeovers.map(\.bounds).maximum
         let convergence = report.expectations.first {
             $0.name == .convergesWithin && $0.isApplicable
         }
         return [
-            takeover.map {
+            report.times.longestTakeover.map {
                 Fact(
                     name: "longest takeover",
                     value: report.takeoverResolution.text(of: $0),
                     note: "of the program"
                 )
             },
-            course.program.longestGap.map {
+            report.times.longestInaction.map {
                 Fact(
                     name: "longest time without an action",
-                    value: ($0.isLast ? "over " : "") + SpanText.rounded($0.length),
+                    value: ($0.most == nil ? "over " : "") + SpanText.rounded($0.least),
                     note: "of the program"
                 )
             },

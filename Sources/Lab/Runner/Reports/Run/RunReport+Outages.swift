@@ -27,10 +27,10 @@ extension RunReport {
         if self.judgement.course.program.holders.takeovers.contains(where: { !$0.idle.isEmpty }) {
             notes.append("A takeover does not count the time in which no instance could work.")
         }
-        if let gap = self.judgement.course.program.longestGap {
-            let length = SpanText.rounded(gap.length)
+        if let gap = self.times.longestInaction {
+            let length = SpanText.rounded(gap.least)
             notes.append(
-                gap.isLast
+                gap.most == nil
                     ? "Your program did not act in the last \(length) of the load."
                     : "The longest time without an action of your program was \(length)."
             )

@@ -1,5 +1,6 @@
 import Faults
 import Histories
+import Results
 import LabEvents
 import TerminalText
 import Timelines
@@ -25,7 +26,7 @@ extension RunReport {
         let course = self.judgement.course
         guard let writes = course.writes.resolution else { return nil }
         let parts = [
-            "\(SpanText.rounded(course.electionResolution)) for elections",
+            "\(SpanText.rounded(self.times.electionResolution.nanoseconds)) for elections",
             course.reads.resolution.map { "\(SpanText.rounded($0)) for read outages" },
         ]
         return "Their resolution is \(parts.compactMap(\.self).joined(separator: ", "))"
