@@ -78,7 +78,10 @@ extension Judgement {
         }
         let hasErrors = history.operations.contains { $0.outcome != .ok }
         let errors = hasErrors ? " The report lists the clients' errors." : ""
-        if self.undecided.first?.reason == .noRecovery {
+        if let doubt = self.undecided.first, doubt.reason == .noRecovery {
+            if self.results.contains(where: { $0.name == .takeovers && $0.doubt == doubt }) {
+                return "Next: read your program's output in logs/, beside the report's timeline."
+            }
             return "Next: read the members' logs. This is often a bug in the system.\(errors)"
         }
         return "Next: remove the cause and repeat the run.\(errors)"

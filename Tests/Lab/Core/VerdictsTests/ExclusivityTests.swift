@@ -77,6 +77,21 @@ import Verdicts
         #expect(try self.check(script, pausing: 0.5..<2.9).result.status == status)
     }
 
+    @Test(arguments: [
+        (
+            "1 note up, 2 note up, 2 claim x, 1 claim x, 1 act x 1, 2 act x 2",
+            "a TOKEN to each claim line"
+        ),
+        ("1 claim x 1, 2 claim x 2, 2 act x, 1 act x", "a SEQUENCE to each act line"),
+    ])
+    func `a doubt about a delay names the numbers that are missing`(
+        _ script: String,
+        _ missing: String
+    ) throws {
+        let sentence = try self.check(script, pausing: 0.5..<2.9).result.sentence
+        #expect(sentence.contains("Add \(missing) to decide it."))
+    }
+
     @Test(arguments: [("1 claim x, 1 act x", true), ("1 claim x", false), ("1 act x", false)])
     func `a search can tell a run that lacks only a second holder`(
         script: String,

@@ -71,6 +71,15 @@ import Verdicts
         #expect(remarks.contains { $0.hasSuffix("the members' logs.") })
     }
 
+    @Test func `a program that did not recover points to its own logs`() throws {
+        let probe = ProbeResult(phase: .during, name: "s1", passed: true, detail: "gone")
+        let lines = [ProgramEvent.Kind.claim, .act].map {
+            ProgramEvent($0, of: "app1", at: 5, text: "x").event(at: 5)
+        }
+        let remarks = try self.judge("kill s1", probes: [probe], events: lines).remarks
+        #expect(remarks.contains { $0.hasPrefix("Next: read your program's output") }, "\(remarks)")
+    }
+
     @Test func `a missing recovery points to the logs, also beside an undecided limit`() throws {
         let probe = ProbeResult(phase: .during, name: "s1", passed: true, detail: "gone")
         let hang = Undecided(.noRecovery, "The cluster did not recover.").event(at: 30)

@@ -117,6 +117,50 @@ import Verdicts
         #expect(try run.result(.takeoverWithin).status == status)
     }
 
+    @Test(arguments: [true, false], [(4.0, RunStatus.violated), (6, .holds)])
+    func `a takeover lasts until an action, whether or not the old holder had a claim`(
+        hasClaim: Bool,
+        expected: (limit: Double, status: RunStatus)
+    ) throws {
+        var run = try self.failover()
+        if hasClaim { run.add(.claim, "app1", at: 2) }
+        run.add(.claim, "app2", at: 15)
+        for time in [15.0, 30] { run.add(.act, "app2", at: time) }
+        run.held.takeoverWithin = Run.time(expected.limit)
+        #expect(try run.result(.takeoverWithin).status == expected.status)
+        #expect(try !run.result(.takeovers).sentence.contains("the run ended"))
+    }
+
+    @Test func `a late action of the old holder ends no takeover`() throws {
+        var run = try self.failover()
+        run.add(.act, "app1", at: 20.1)
+        #expect(try run.result(.takeovers).sentence.contains("app2 was elected at"))
+    }
+
+    @Test(arguments: [true, false])
+    func `a later fault or an unreadable line may explain a late action`(isFault: Bool) throws {
+        var run = try self.failover()
+        if isFault {
+            try run.fault("pause app2", on: ["app2"], 13...14)
+        } else {
+            run.add(.malformed, "app2", at: 13)
+        }
+        run.add(.act, "app2", at: 16.5)
+        run.held.takeoverWithin = Run.time(5)
+        #expect(try run.result(.takeoverWithin).status == .inconclusive)
+    }
+
+    @Test func `a program that stops acting is timed until its stop`() throws {
+        var run = Run()
+        run.key(of: "app1", at: 1)
+        run.add(.claim, "app1", at: 1)
+        run.add(.act, "app1", at: 9)
+        try run.fault("pause n1", on: ["n1"], 10...15)
+        run.history.events.append(RunPhase.recovery.event(at: Run.time(16)))
+        let gap = try #require(run.judgement().course.program.longestGap)
+        #expect(gap.length == Run.time(91) && gap.isLast)
+    }
+
     @Test(arguments: ["pause app1", "kill app1", "isolate app1"])
     func `a key that names an instance which cannot work is no holder`(fault: String) throws {
         var run = Run()

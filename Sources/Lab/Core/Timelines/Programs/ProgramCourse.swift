@@ -17,8 +17,9 @@ package struct ProgramCourse: Sendable {
     package let holders: ProgramHolders
     /// Those of `holders`, with their lengths.
     package let takeovers: [TimedTakeover]
-    /// The longest time without an action of a program's instances, from the start of the load to its end.
+    /// The longest time without an action of a program's instances, from the start of the load.
     ///
+    /// It counts until the lab stopped the program, or else to the end of the load.
     /// Nil if there is no action. `isLast` is true if no action followed.
     package private(set) var longestGap: (length: Int64, isLast: Bool)?
 
@@ -75,13 +76,16 @@ package struct ProgramCourse: Sendable {
         let programs = Dictionary(grouping: events.filter { $0.kind == .act }) {
             Self.program(of: $0.instance)
         }
-        for (_, actions) in programs.sorted(by: { $0.key < $1.key }) {
+        for (program, actions) in programs.sorted(by: { $0.key < $1.key }) {
             let times = actions.map(\.time).sorted()
             let closed = zip(times, [timeline.start(of: .load) ?? times[0]] + times).map(-).reduce(
                 0,
                 max
             )
-            let open = end - times[times.count - 1]
+            let stop = events.first {
+                $0.kind == .stopped && $0.time >= end && Self.program(of: $0.instance) == program
+            }
+            let open = (stop?.time ?? end) - times[times.count - 1]
             if max(closed, open) > self.longestGap?.length ?? .min {
                 self.longestGap = (max(closed, open), open > closed)
             }

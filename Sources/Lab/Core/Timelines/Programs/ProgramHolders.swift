@@ -37,10 +37,25 @@ package struct ProgramHolders: Sendable {
         self.isObserved = election != nil || !resources.isEmpty
         self.takeovers = faults.filter { !names.isDisjoint(with: $0.hit) }.flatMap { fault in
             let elected = election.flatMap {
-                Takeover(after: fault, of: nil, by: $0, among: instances, until: end)
+                Takeover(
+                    after: fault,
+                    of: nil,
+                    by: $0,
+                    confirmedBy: resources,
+                    among: instances,
+                    faults: faults,
+                    until: end
+                )
             }
             let reported = resources.map {
-                Takeover(after: fault, of: $0.name, by: $0, among: instances, until: end)
+                Takeover(
+                    after: fault,
+                    of: $0.name,
+                    by: $0,
+                    among: instances,
+                    faults: faults,
+                    until: end
+                )
             }
             return ([elected] + reported).compactMap(\.self)
         }

@@ -38,6 +38,16 @@ struct ReportedResource: HolderEvidence {
         }
     }
 
+    func hasAction(of programs: Set<String>) -> Bool {
+        self.tenures.contains { programs.contains(ProgramCourse.program(of: $0.instance)) }
+    }
+
+    func firstAction(from time: Int64, where counts: (Tenure) -> Bool) -> Tenure? {
+        self.tenures[self.tenures.countInFront { $0.time.lowerBound < time }...].first(
+            where: counts
+        )
+    }
+
     func holder(hitBy fault: FaultRecord) -> (instance: String, since: ClosedRange<Int64>)? {
         let earlier = self.claims[..<self.claims.countInFront { $0.time < fault.requestedStart }]
         guard let (time, claimant) = earlier.last, let claimant, fault.hit.contains(claimant)

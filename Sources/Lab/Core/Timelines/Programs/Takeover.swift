@@ -2,6 +2,8 @@ package import Faults
 import Histories
 
 /// The time from a fault on the holder of a resource until there is a working holder again.
+///
+/// If the program prints actions, an elected instance counts as working only from the next action.
 package struct Takeover: Sendable, Hashable {
     package let fault: FaultRecord
     /// The name in the program's lines; nil for the election that the lab has watched.
@@ -13,15 +15,21 @@ package struct Takeover: Sendable, Hashable {
     package let time: Range<Int64>
     /// The parts in which no instance could have taken over, which do not count.
     package let idle: [Range<Int64>]
+    /// The election after which it went on until an action; nil if it needed none.
+    package let elected: Tenure?
     private let unknown: [UnknownTime]
     private let latestEnd: Int64
 
     /// Nil unless the fault has cost the resource its holder.
+    ///
+    /// If the program acts on any of `reported`, such an action must follow the next tenure's start.
     init?(
         after fault: FaultRecord,
         of resource: String?,
         by evidence: some HolderEvidence,
+        confirmedBy reported: [ReportedResource] = [],
         among instances: InstanceTimes,
+        faults: [FaultRecord],
         until end: Int64
     ) {
         guard fault.outcome != .ineffective, let (holder, since) = evidence.holder(hitBy: fault)
@@ -44,20 +52,47 @@ package struct Takeover: Sendable, Hashable {
                 start = own
             }
         }
-        let seenEnd = max(start, next?.time.lowerBound ?? end)
-        let latestEnd = max(seenEnd, next?.start.upperBound ?? end)
-        let certainEnd = min(latestEnd, next?.start.lowerBound ?? end)
         let programs = Set([holder, successor].compactMap(\.self).map(ProgramCourse.program))
+        let acting = reported.filter { $0.hasAction(of: programs) }
+        let elected = acting.isEmpty ? nil : next
+        let last = next.flatMap { next -> Tenure? in
+            guard elected != nil else { return next }
+            // The old holder may finish an action after it has lost the election.
+            let again = later.drop { $0 != next }.first { $0.instance == holder }
+            let actions = acting.compactMap { resource in
+                resource.firstAction(from: next.start.lowerBound) {
+                    programs.contains(ProgramCourse.program(of: $0.instance))
+                        && ($0.instance != holder
+                            || again?.start.lowerBound ?? .max <= $0.time.lowerBound)
+                }
+            }
+            return actions.min { $0.time.lowerBound < $1.time.lowerBound }
+        }
+        let ends = last == nil ? [] : [next, last].compactMap(\.self)
+        let seenEnd = max(start, ends.map(\.time.lowerBound).max() ?? end)
+        let latestEnd = max(seenEnd, ends.map(\.start.upperBound).max() ?? end)
+        let certainEnd = min(latestEnd, ends.map(\.start.lowerBound).max() ?? end)
+        var doubts: [UnknownTime] = []
+        if let elected {
+            // A later fault may be what kept the elected instance from acting.
+            let wait = min(elected.start.lowerBound, latestEnd)..<latestEnd
+            let others = faults.filter { $0.id != fault.id && wait.contains($0.requestedStart) }
+            let disturbed = others.map(\.requestedStart).min() ?? latestEnd
+            doubts =
+                [disturbed..<latestEnd].unknown(because: .otherStep)
+                + acting[0].unknown(during: wait)
+        }
         self.fault = fault
         self.resource = resource
         self.holder = holder
-        self.successor = successor
+        self.successor = last == nil ? nil : successor
+        self.elected = elected
         self.time = start..<seenEnd
         self.latestEnd = latestEnd
         self.idle = instances.idle(programs, during: start..<latestEnd)
         self.unknown =
             [start..<max(start, certainStart), certainEnd..<latestEnd].unknown(because: .resolution)
-            + evidence.unknown(during: start..<latestEnd)
+            + evidence.unknown(during: start..<latestEnd) + doubts
     }
 
     /// Whether it is open, and some instance could have ended it when the lab last looked.

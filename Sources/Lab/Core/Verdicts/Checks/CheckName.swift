@@ -109,7 +109,7 @@ extension CheckName {
     package static let takeovers = Self(
         "takeovers",
         "Takeovers",
-        "The program had a working holder after each fault"
+        "The program had a live holder after each fault"
     )
     package static let takeoverWithin = Self("takeoverWithin", "Takeover times") { result, _ in
         result.longest("takeover")

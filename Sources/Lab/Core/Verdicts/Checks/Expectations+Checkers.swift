@@ -76,7 +76,11 @@ extension Expectations {
             where [.takeovers, .exitStatus].contains(result.name) && result.status == .inconclusive
                 && !hasWaited || result.name == .takeovers && isTooSlow
             {
-                results[index] = ExpectationResult.notApplicable("the run ended at its violation")
+                let cause =
+                    result.name == .takeovers && isTooSlow
+                    ? "the stricter check takeoverWithin has failed"
+                    : "the run ended at its violation"
+                results[index] = ExpectationResult.notApplicable(cause)
                     .named(result.name, expected: result.expected)
             }
         }

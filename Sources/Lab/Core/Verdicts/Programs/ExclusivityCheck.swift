@@ -174,9 +174,14 @@ package struct ExclusivityCheck: Checker, Sendable {
                 self.witness = witness
             }
         } else if let late = Self.violation(among: Self.place(lines, []))?.last?.act {
+            let unnumbered = lines.filter { $0.number == nil }.map(\.kind)
+            let missing = [
+                unnumbered.contains(.claim) ? "a TOKEN to each claim line" : nil,
+                unnumbered.contains(.act) ? "a SEQUENCE to each act line" : nil,
+            ].compactMap(\.self).joined(separator: " and ")
             self.doubts.append(
                 "\(late.instance) reported an action on \"\(name)\" at \(self.clock.moment(late.time)), after"
-                    + " another holder, but a fault may have delayed a line. Add numbers to the lines to decide it."
+                    + " another holder, but a fault may have delayed a line. Add \(missing) to decide it."
             )
         }
     }

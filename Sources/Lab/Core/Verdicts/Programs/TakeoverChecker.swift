@@ -121,6 +121,10 @@ extension RunCourse {
         if let resource = takeover.resource {
             return "No other instance acted on \"\(resource)\" in that time."
         }
+        if let elected = takeover.elected, end - elected.time.lowerBound > takeover.time.count / 2 {
+            return
+                "\(elected.instance) was elected at \(self.clock.moment(elected.time.lowerBound)), but did not act in time."
+        }
         let counted = takeover.idle.gaps(in: takeover.time)
         let longest = self.program.holders.election?.states.overlapping(takeover.time)
             .max { counted.parts(of: $0.time).length < counted.parts(of: $1.time).length }

@@ -31,7 +31,7 @@ extension RunReport {
             let length = SpanText.rounded(gap.least)
             notes.append(
                 gap.most == nil
-                    ? "Your program did not act in the last \(length) of the load."
+                    ? "Your program did not act in its last \(length)."
                     : "The longest time without an action of your program was \(length)."
             )
         }

@@ -7,7 +7,7 @@ import Verdicts
 
 extension RunReport {
     static let takeoverMeaning =
-        "The time from a fault on the holder until another instance was elected or acted."
+        "The time from a fault on the holder until another instance was elected and, if the program prints actions, acted."
 
     var takeovers: Section? {
         Section(
