@@ -156,6 +156,13 @@ import Verdicts
         #expect(progress.status == .holds && progress.evidence == "1 client")
     }
 
+    @Test func `a kind without a request after the heal is told as not sent`() throws {
+        var script = try Self.healed()
+        try script.send("put")
+        try script.proveProgress()
+        #expect(try script.progress().evidence.hasSuffix("not sent again: \"incr\""))
+    }
+
     @Test func `failures during an election or on a standby leave a kind out of the claim`() throws
     {
         var script = try Self.healed()

@@ -12,6 +12,7 @@ package struct RequestRecovery {
         /// The workload's action, or the `op` of an own workload.
         package let name: String
         fileprivate var hasWorked = false
+        fileprivate var wasSentAgain = false
         fileprivate var hasRecovered = false
         /// The counted failures since its last success, or since the last heal.
         fileprivate var failures = 0
@@ -55,6 +56,7 @@ package struct RequestRecovery {
                 writes[member, default: 0] += 1
             }
             guard let index = history.workloadLabel(of: operation) else { continue }
+            kinds[index].wasSentAgain = isHealed
             if history.serves(operation, expecting: expectedErrors) {
                 kinds[index].hasWorked = true
                 kinds[index].hasRecovered = isHealed
@@ -96,7 +98,8 @@ package struct RequestRecovery {
     /// The kinds that the claim of progress leaves out; nil if it covers all.
     var omission: Evidence? {
         guard !self.pending.isEmpty else { return nil }
-        let rest = "of request not seen to work again: \(Self.names(self.pending))"
+        let fact = self.pending.contains(where: \.wasSentAgain) ? "seen to work" : "sent"
+        let rest = "of request not \(fact) again: \(Self.names(self.pending))"
         return Evidence(self.pending.count, "kind \(rest)", plural: "kinds \(rest)")
     }
 

@@ -31,7 +31,7 @@ extension RunReport {
             let length = SpanText.rounded(gap.least)
             notes.append(
                 gap.most == nil
-                    ? "Your program did not act in its last \(length)."
+                    ? "Your program did not act again in the \(length) after its last action."
                     : "The longest time without an action of your program was \(length)."
             )
         }
