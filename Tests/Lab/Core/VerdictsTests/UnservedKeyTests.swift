@@ -11,12 +11,17 @@ import Verdicts
         return Judgement(of: history, held: expectations).undecided
     }
 
-    /// Records a request of the lab, after all others.
-    private func send(_ label: String, _ step: ValueStep, isServed: Bool, in history: inout History)
-    {
+    /// Records a request after all others.
+    private func send(
+        _ label: String,
+        _ step: ValueStep,
+        isServed: Bool,
+        byLab: Bool = true,
+        in history: inout History
+    ) {
         let time = 30_000 * TimedRun.millisecond + 2 * Int64(history.operations.count)
         let id = history.invoke(
-            process: History.firstFinalReadProcess + Int32(history.operations.count),
+            process: (byLab ? History.firstFinalReadProcess : 0) + Int32(history.operations.count),
             member: 0,
             label: history.label(label),
             steps: [step],
@@ -60,6 +65,21 @@ import Verdicts
             (6_000..<10_000).contains(time) ? .refused : .served
         }
         #expect(run.history.keysToRetry.isEmpty)
+    }
+
+    @Test(arguments: [true, false])
+    func `a failed compare-and-set is retried although its key took a write, if any has worked`(
+        hasWorked: Bool
+    ) {
+        var history = ClientLoad(keys: 1).run { _, _, _ in .served }.history
+        let (key, value) = (history.symbols.intern("k0"), history.symbols.intern("v"))
+        let comparison = ValueStep(.cas, key: key, value: value)
+        let write = ValueStep(.write, key: key, value: value)
+        for (step, isServed) in [(comparison, hasWorked), (comparison, false), (write, true)] {
+            self.send(step.verb.name, step, isServed: isServed, byLab: false, in: &history)
+        }
+        #expect(history.keysToRetry.isEmpty)
+        #expect(history.keysToCompareAgain == (hasWorked ? [key] : []))
     }
 
     @Test func `the retried writes are no part of the proof of progress`() throws {

@@ -9,7 +9,23 @@ extension History {
     private static let retriedKeysMax = 32
 
     /// The keys of a system on which no write has succeeded since one of the workload failed, the latest first.
-    package var keysToRetry: [Symbol] {
+    package var keysToRetry: [Symbol] { self.keys(whoseLastFailed: \.isWrite) }
+
+    /// The same for compare-and-sets, which a shard may refuse while it takes other writes.
+    package var keysToCompareAgain: [Symbol] {
+        let hasWorked = self.operations.contains { operation in
+            self.wrote(operation) && self.valueSteps(of: operation).contains { $0.verb == .cas }
+        }
+        return hasWorked ? self.keys { $0 == .cas } : []
+    }
+
+    /// The last attempt on the key that never took a write; the lab tries no other after that.
+    var failedRetry: Operation? {
+        let last = self.operations.last { self.labLabel(of: $0) == Self.retryLabel }
+        return last?.outcome == .ok ? nil : last
+    }
+
+    private func keys(whoseLastFailed isCounted: (Verb) -> Bool) -> [Symbol] {
         guard !self.hasEtcdAPI, !self.hasOwnWorkload else { return [] }
         var seen: Set<Symbol> = []
         var keys: [Symbol] = []
@@ -18,16 +34,10 @@ extension History {
                 operation.outcome != .ok && !self.wasWithheld(operation)
                 && operation.process < Self.firstFinalReadProcess
             guard hasFailed || self.wrote(operation) else { continue }
-            for step in self.valueSteps(of: operation) where step.verb.isWrite {
+            for step in self.valueSteps(of: operation) where isCounted(step.verb) {
                 if seen.insert(step.key).inserted, hasFailed { keys.append(step.key) }
             }
         }
         return keys
-    }
-
-    /// The last attempt on the key that never took a write; the lab tries no other after that.
-    var failedRetry: Operation? {
-        let last = self.operations.last { self.labLabel(of: $0) == Self.retryLabel }
-        return last?.outcome == .ok ? nil : last
     }
 }

@@ -82,8 +82,11 @@ struct ProgressProof {
     private func retryFailedWrites(through clients: [FinalClient]) async {
         let clock = self.recorder.clock
         let deadline = clock.now + RunFinale.settlingMax
-        for key in self.recorder.inspect(\.keysToRetry) where clock.now < deadline {
-            while await !self.retryWrite(to: key, through: clients) {
+        let retries = self.recorder.inspect { history in
+            history.keysToRetry.map { ($0, false) } + history.keysToCompareAgain.map { ($0, true) }
+        }
+        for (key, compares) in retries where clock.now < deadline {
+            while await !self.retryWrite(to: key, compares: compares, through: clients) {
                 guard clock.now < deadline, (try? await Task.sleep(for: Self.retryPause)) != nil
                 else { return }
             }
@@ -91,14 +94,29 @@ struct ProgressProof {
     }
 
     /// A client may serve only the keys of its own member's shard.
-    private func retryWrite(to key: Symbol, through clients: [FinalClient]) async -> Bool {
+    ///
+    /// A compare-and-set follows a write, so that it expects the key's value.
+    private func retryWrite(
+        to key: Symbol,
+        compares: Bool,
+        through clients: [FinalClient]
+    ) async -> Bool {
         let model = self.session.experiment.model
         for client in clients {
+            var written: Symbol?
             let isWritten = await client.perform(attempts: 1) { symbols, process in
-                let request = model.write(symbols.intern("last.\(process)"), to: key)
-                return WorkloadOperation(History.retryLabel, request)
+                let value = symbols.intern("last.\(process)")
+                written = value
+                return WorkloadOperation(History.retryLabel, model.write(value, to: key))
             }
-            if isWritten { return true }
+            guard isWritten else { continue }
+            guard compares else { return true }
+            let isCompared = await client.perform(attempts: 1) { symbols, process in
+                let value = symbols.intern("last.\(process)")
+                let step = ValueStep(.cas, key: key, value: value, expected: written)
+                return WorkloadOperation(History.retryLabel, .values([step]))
+            }
+            if isCompared { return true }
         }
         return false
     }
