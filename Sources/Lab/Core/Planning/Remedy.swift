@@ -50,6 +50,17 @@ package enum Remedy: Sendable, Hashable {
         let hasStarted = cluster.unrecordedVoters.contains { $0 != .down }
         return hasStarted ? .stopUnrecordedVoters(before: remedy) : remedy
     }
+
+    /// The stopped voters that must be started before this remedy is accepted.
+    package func membersToStart(in cluster: ObservedCluster) -> [String] {
+        switch self {
+        case .remove where cluster.isMajority(cluster.servingVoters(besides: []).count): []
+        case .remove, .replace:
+            cluster.voters.filter { $0.process == .absent && $0.isHostReachable && !$0.lacksData }
+                .map(\.name)
+        case .forceNewCluster, .restoreBackup, .removeUnrecordedVoters, .stopUnrecordedVoters: []
+        }
+    }
 }
 
 extension ObservedCluster {

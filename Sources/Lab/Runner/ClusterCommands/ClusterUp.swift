@@ -109,7 +109,7 @@ package struct ClusterUp: Sendable {
                 try await directory.detachSupervisor()
                 before = try await directory.runningClient().status()
             }
-            let wasUp = before.members.contains(where: \.process.state.hasProcess)
+            let wasUp = before.members.allSatisfy(\.process.state.hasProcess)
             try await self.resumeOperation(of: directory.cluster(), in: directory)
             try await self.convergence(of: directory).run()
             let status = try await directory.fullStatus()

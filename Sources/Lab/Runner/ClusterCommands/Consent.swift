@@ -41,6 +41,11 @@ package struct Consent: Sendable {
                 "although it lacks most keys of an earlier backup in \(cluster.snapshotDirectory)"
             )
         }
+        if case .member(let name)? = fault.survivor {
+            risks.append("lose the writes that \(name) lacks")
+        } else if fault.survivor != nil {
+            risks.append("lose the writes that the chosen member lacks")
+        }
         if fault.has(.startsEpoch), fault.isForced, cluster.usesSystemd {
             risks.append("remove the members whose hosts cannot be reached")
         }

@@ -149,12 +149,22 @@ struct ProcessControl {
 
     /// A member with too small a quota serves reads, and stops the writes of all.
     private func checkAlarms(afterRestartOf name: String) async throws {
-        guard let known = self.knownAlarms,
-            let alarm = try await self.client.status().alarms.first(where: { !known.contains($0) })
+        guard let known = self.knownAlarms else { return }
+        let status = try await self.client.status()
+        if let alarm = status.alarms.first(where: { !known.contains($0) }) {
+            throw ControlError(
+                "\(name) got its new settings, and the alarm \(alarm) was raised, which lasts until"
+                    + " tern exec -c \(self.cluster.name) -- ternctl alarm disarm"
+            )
+        }
+        // An idle cluster raises the alarm only at its next write.
+        guard known.isEmpty, let size = status[name]?.observation?.databaseBytes,
+            let quota = self.cluster[name]?.setting("quota-backend-bytes").flatMap({ Int64($0) }),
+            quota > 0, quota < size
         else { return }
         throw ControlError(
-            "\(name) got its new settings, and the alarm \(alarm) was raised, which lasts until"
-                + " tern exec -c \(self.cluster.name) -- ternctl alarm disarm"
+            "\(name) would refuse all writes, because its database has \(size) bytes and"
+                + " quota-backend-bytes is \(quota)"
         )
     }
 

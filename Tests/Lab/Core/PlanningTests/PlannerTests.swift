@@ -8,6 +8,14 @@ import Testing
         user.steps.compactMap { if case .restart(let step) = $0 { step.member } else { nil } }
     }
 
+    @Test func `a replacement waits for the start of the stopped voters`() {
+        var cluster = ObservedCluster(["n1", "n2", "n3"].map { ObservedCluster.Member($0) })
+        cluster.change(["n1"]) { ($0.process, $0.service, $0.lacksData) = (.absent, .down, true) }
+        #expect(Remedy.forLoss(in: cluster)?.membersToStart(in: cluster) == [])
+        cluster.change(["n3"]) { ($0.process, $0.service) = (.absent, .down) }
+        #expect(Remedy.forLoss(in: cluster)?.membersToStart(in: cluster) == ["n3"])
+    }
+
     @Test func `random commands and accidents break no rule, and the advice repairs the cluster`() {
         let count: UInt64 = TestMachine.isThorough ? 100_000 : 5_000
         #expect(ModelOperator.firstViolation(inSequences: 1...count) == nil)

@@ -45,8 +45,10 @@ extension PlannedStep {
             let data =
                 switch source {
                 case .backup: "the backup"
+                case .survivors(let names) where names.count == 1:
+                    "the data of \(names[0]), which loses the writes that \(names[0]) lacks"
                 case .survivors(let names):
-                    "the \(names.count > 1 ? "newest " : "")data of \(list(names))"
+                    "the newest data of \(list(names)), which loses the writes that they all lack"
                 case .allMembers: "their newest data"
                 }
             return (dropped.isEmpty ? "" : "remove \(list(dropped)), ")

@@ -60,14 +60,27 @@ struct Rebuild: Sendable {
         try await Self.check(cluster, without: units.hosts.lostHosts)
         let file = "\(self.directory.path)/rebuild.db"
         defer { try? Files.remove(file) }
-        self.progress(
-            "stopping \(sources.map(\.name).joined(separator: ", ")), and copying the data"
-        )
-        try await client.send(.stop(members: sources.map(\.name)))
-        let source = try await SnapshotFromFiles(of: cluster, in: self.directory).save(
-            from: sources,
-            to: file
-        )
+        // ternd refuses to start on the copy while any member of its cluster answers.
+        // The supervisor refuses to stop the members of a pending operation.
+        let spared = units.lostMembers.map(\.name) + (cluster.pendingOperation?.members ?? [])
+        let last = sources.map(\.name)
+        let others = cluster.members.map(\.name).filter { !(spared + last).contains($0) }
+        // The sources receive writes until the others have stopped.
+        let names = others + last
+        self.progress("stopping \(names.joined(separator: ", ")), and copying the data")
+        let source: String
+        do {
+            try await client.send(.stop(members: names))
+            source = try await SnapshotFromFiles(of: cluster, in: self.directory).save(
+                from: sources,
+                to: file
+            )
+        } catch {
+            try Task.checkCancellation()
+            throw ControlError(
+                "\(error). No data was replaced; tern up \(cluster.name) starts the stopped members again"
+            )
+        }
         self.progress("rebuilding the cluster from the data of \(source)")
         return try await client.perform(
             Fault(.restore, .restore(file: file, bump: 0), isForced: isForced)

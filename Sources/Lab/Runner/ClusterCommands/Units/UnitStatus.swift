@@ -101,7 +101,7 @@ struct UnitStatus: Sendable {
             return "cannot reach \(hosts.joined(separator: ", "))\(more); \(advice)"
         }
         guard !empty.isEmpty else { return nil }
-        let advice = self.cluster.advice(for: .forLoss(in: observation))
+        let advice = self.cluster.advice(for: .forLoss(in: observation), in: observation)
         return "\(missing); mount its disk, correct its place in the cluster file, or \(advice)"
     }
 

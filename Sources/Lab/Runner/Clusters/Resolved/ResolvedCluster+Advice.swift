@@ -42,7 +42,7 @@ extension ResolvedCluster {
             observation.members.contains(where: \.isLost),
             let remedy = Remedy.forLoss(in: observation)
         else { return start }
-        return "\(start). If the loss is permanent, \(self.advice(for: remedy))"
+        return "\(start). If the loss is permanent, \(self.advice(for: remedy, in: observation))"
     }
 
     /// A clause with the cause of a refusal, as far as the observation has it.
@@ -67,10 +67,22 @@ extension ResolvedCluster {
             return "the members may have a quorum, and its latest writes could be lost"
         case .loss:
             return
-                "a host or a member's data is missing; \(self.advice(for: .forLoss(in: observation)))"
+                "a host or a member's data is missing; \(self.advice(for: .forLoss(in: observation), in: observation))"
         case .unfitRelease(let name): return "the release of \(name) does not fit the cluster"
         case .quorum, .needsConsent, .absentVoter: return "the cluster would lose its quorum"
         }
+    }
+
+    /// The commands of a remedy, as a clause, with the start or the `--force` that they need in this state.
+    package func advice(for remedy: Remedy?, in observation: ObservedCluster) -> String {
+        let advice = self.advice(
+            for: remedy,
+            isForced: observation.members.contains(where: \.isLost)
+        )
+        let stopped = remedy?.membersToStart(in: observation) ?? []
+        guard !stopped.isEmpty else { return advice }
+        return
+            "start \(stopped.joined(separator: ", ")) with tern up \(self.name) and then \(advice)"
     }
 
     /// The commands of a remedy, as a clause.

@@ -81,8 +81,9 @@ extension HostComparison {
     }
 
     private func sentence(forWriting unit: String) -> String {
-        let extra = (self.extraSettings[unit] ?? []).map {
-            "\n    dropped \($0.drop(while: \.isWhitespace))"
+        let extra = (self.extraSettings[unit] ?? []).map { line in
+            let setting = line.hasSuffix(" \\") ? line.dropLast(2) : line[...]
+            return "\n    dropped \(setting.drop(while: \.isWhitespace))"
         }
         return "wrote \(unit) on \(self.installer.shell.name)\(extra.joined())"
     }

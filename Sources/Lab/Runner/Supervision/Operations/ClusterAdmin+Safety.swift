@@ -49,7 +49,8 @@ extension ClusterAdmin {
         // Only an answer shows here that a member has its data.
         let advice =
             cluster.protectsData && !observation.voters.contains(where: \.service.answers)
-            ? "that command names the remedy" : cluster.advice(for: .withoutQuorum(in: observation))
+            ? "that command names the remedy"
+            : cluster.advice(for: .withoutQuorum(in: observation), in: observation)
         return FaultNotReady(
             "the cluster has no quorum; start its members with tern up \(cluster.name), or heal its"
                 + " faults. If they are lost for good, \(advice)"

@@ -91,6 +91,13 @@ import Testing
                 exits 0 status
                 exits 0 $(tr -s ' \n' ' ' <out | grep -oP 'tern \Kforce-new-cluster \S+ -c lab') --yes
                 [ "$(value key)" = kept ]
+
+                # A second survivor runs.
+                exits 0 stop n1 n2 n3 --yes
+                exits 64 force-new-cluster n5
+                tr -s ' \n' ' ' <out | grep -q 'lose the writes that n5 lacks'
+                exits 0 force-new-cluster n5 --yes --force
+                [ "$(value key)" = kept ]
                 """#
         )
     }

@@ -176,10 +176,13 @@ import Testing
                 exits 3 units install lab.yaml
                 $(tr -s ' \n' ' ' <out | grep -oE 'tern exec -c lab -- ternctl member remove [0-9a-f]+' | head -n 1)
                 exits 3 units install lab.yaml
-                shows 'the alarm NOSPACE was raised'
+                shows 'the alarm NOSPACE was raised|would refuse all writes'
                 touch enough
                 wait $!
                 client alarm disarm
+                # Without a write, no alarm is raised.
+                exits 3 units install lab.yaml
+                shows 'would refuse all writes'
                 exits 0 down lab
                 exits 0 up lab
                 if grep quota $units/tern-lab-n*; then false; fi
