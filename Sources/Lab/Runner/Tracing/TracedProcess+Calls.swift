@@ -91,7 +91,9 @@ extension TracedProcess {
         return words
     }
 
-    /// The runs of writable, anonymous pages that are in memory. To read others would make them resident.
+    /// The runs of writable, anonymous pages that are in memory.
+    ///
+    /// To read others would make them resident.
     private func residentMemory() throws -> [Range<Int>] {
         try Files.readText(self.path("maps")).split(separator: "\n").flatMap { line in
             // The fields are the addresses, the permissions, the offset, the device and the inode.
