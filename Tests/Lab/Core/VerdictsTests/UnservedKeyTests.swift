@@ -17,12 +17,13 @@ import Verdicts
         _ step: ValueStep,
         isServed: Bool,
         byLab: Bool = true,
+        member: Int16 = 0,
         in history: inout History
     ) {
         let time = 30_000 * TimedRun.millisecond + 2 * Int64(history.operations.count)
         let id = history.invoke(
             process: (byLab ? History.firstFinalReadProcess : 0) + Int32(history.operations.count),
-            member: 0,
+            member: member,
             label: history.label(label),
             steps: [step],
             at: time
@@ -30,7 +31,8 @@ import Verdicts
         if isServed {
             history.complete(id, with: ValueAnswer(matched: true), at: time + 1)
         } else {
-            history.complete(id, outcome: .fail, error: history.label("read only"), at: time + 1)
+            let error = history.label(member == 0 ? "read only" : "not the leader")
+            history.complete(id, outcome: .fail, error: error, at: time + 1)
         }
     }
 
@@ -58,6 +60,18 @@ import Verdicts
         }
         let doubt = self.doubts(of: run.history).first { $0.reason == .noRecovery }
         #expect(doubt?.sentence.contains("\"read only\"") == (returns ? nil : true))
+    }
+
+    @Test func `the error is that of the member that wrote the key last`() {
+        var history = ClientLoad(keys: 1).run { _, _, _ in .served }.history
+        let key = history.symbols.intern("k0")
+        let write = ValueStep(.write, key: key, value: key)
+        self.send("write", write, isServed: true, byLab: false, in: &history)
+        for member: Int16 in [0, 1] {
+            self.send(History.retryLabel, write, isServed: false, member: member, in: &history)
+        }
+        let doubt = self.doubts(of: history).first { $0.reason == .noRecovery }
+        #expect(doubt?.sentence.contains("\"read only\"") == true)
     }
 
     @Test func `a key that was written after its failure is not retried`() {

@@ -19,10 +19,18 @@ extension History {
         return hasWorked ? self.keys { $0 == .cas } : []
     }
 
-    /// The last attempt on the key that never took a write; the lab tries no other after that.
+    /// An attempt on the key that never took a write; the lab tries no other key after that.
+    ///
+    /// It is the last one through the member that wrote the key last, because the others may only redirect.
     var failedRetry: Operation? {
-        let last = self.operations.last { self.labLabel(of: $0) == Self.retryLabel }
-        return last?.outcome == .ok ? nil : last
+        let retries = self.operations.filter { self.labLabel(of: $0) == Self.retryLabel }
+        guard let last = retries.last, last.outcome != .ok else { return nil }
+        let key = self.valueSteps(of: last).first?.key
+        func hasKey(_ operation: Operation) -> Bool {
+            self.valueSteps(of: operation).contains { $0.key == key }
+        }
+        let writer = self.operations.last { self.wrote($0) && hasKey($0) }?.member
+        return retries.last { $0.member == writer && $0.outcome != .ok && hasKey($0) } ?? last
     }
 
     private func keys(whoseLastFailed isCounted: (Verb) -> Bool) -> [Symbol] {
