@@ -151,7 +151,8 @@ def check_lost_shard(run: Run) -> Iterator[Disagreement]:
 def causes(run: Run) -> Iterator[str]:
     if any(names(run, member) for member in lagging_members(run)):
         yield "a member that never caught up"
-    if any(lasting_failures(run, kind) for kind in blamed_kinds(run)):
+    is_key_locked = "Writes to the key" in run.sentences and run.truth.events("locked", during=Span(run.load.end, run.end))
+    if is_key_locked or any(lasting_failures(run, kind) for kind in blamed_kinds(run)):
         yield "a kind of request that never worked again"
     is_unread = SHARD_ERROR in run.sentences or {"noFinalRead", "noRecovery"} & set(run.verdict["undecidedReasons"])
     if is_unread and run.truth.events("shardRefusal", during=Span(run.load.end, run.end)):

@@ -50,6 +50,9 @@ def is_first(name: str) -> bool:
         os.mkdir(f"{FOLDER}/{name}")
     except FileExistsError:
         return False
+    except InterruptedError:
+        # Under disk faults a signal can interrupt this call, which Python does not repeat.
+        return is_first(name)
     return True
 
 
