@@ -72,6 +72,21 @@ import Verdicts
         }.course
     }
 
+    /// Writes fail from 3 s to 7 s, and n1 gets none for some time before its exit at 5 s.
+    @Test(arguments: [(Int64(200), RunStatus.violated), (1_000, .inconclusive)])
+    func `a member may have served between its last request and its exit`(
+        pause: Int64,
+        expected: RunStatus
+    ) {
+        var run = TimedRun { time, member in
+            if member == 1, (5_000 - pause..<5_100).contains(time) { return .unsent }
+            return (3_000..<7_000).contains(time) ? .error("refused") : .write()
+        }
+        run.event("member", [("member", "n1"), ("state", "exited")], at: 5_000)
+        run.event("member", [("member", "n1"), ("state", "running")], at: 5_100)
+        #expect(self.status(under: 3_000, in: run.course) == expected)
+    }
+
     @Test(arguments: Failure.allCases)
     func `no load moves a limit between met and violated`(failure: Failure) throws {
         let length = Int64(failure.outage.count)

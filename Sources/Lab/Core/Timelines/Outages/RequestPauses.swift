@@ -82,7 +82,8 @@ struct RequestPauses {
     }
 
     private func isLong(_ pause: Range<Int64>) -> Bool {
-        let hasOnset = self.onsets.count(in: pause) > 0
+        // A member's own stop is the end of its pause.
+        let hasOnset = self.onsets.count(in: pause.lowerBound..<pause.upperBound + 1) > 0
         return self.counted(pause) > (hasOnset ? Self.pauseAtOnsetMax : Self.pauseMax)
     }
 
