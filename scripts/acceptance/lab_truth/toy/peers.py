@@ -10,7 +10,8 @@ from .state import State
 def majority_contact(name: str) -> float:
     """The last time at which another member reached a majority. It tells a cut link from a dead peer."""
     try:
-        return os.stat(f"{FOLDER}/{name}.contact").st_mtime
+        with open(f"{FOLDER}/{name}.contact") as file:
+            return float(file.read() or 0)
     except FileNotFoundError:
         return 0
 
@@ -62,10 +63,13 @@ class Peers:
             self.received_numbers[process] = int(number)
 
     def publish_contact(self) -> None:
-        path = f"{FOLDER}/{NAME}.contact"
+        """The file's time could not carry this, because a clock jump moves it for the reader."""
         contact = self.last_contact(len(self.state.members) // 2 + 1)
-        with open(path, "ab"):
-            os.utime(path, (contact, contact))
+        file = os.open(f"{FOLDER}/{NAME}.contact", os.O_WRONLY | os.O_CREAT, 0o644)
+        try:
+            os.write(file, f"{contact:20.6f}".encode())
+        finally:
+            os.close(file)
 
     def last_contact(self, count: int) -> float:
         """The last time at which this member reached so many members, including itself."""
