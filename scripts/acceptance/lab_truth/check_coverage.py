@@ -1,4 +1,5 @@
 """A member, a shard or a kind of request that stopped working must not hide behind the others."""
+import functools
 import re
 from collections.abc import Iterator
 
@@ -50,6 +51,7 @@ def check_blamed_members(run: Run) -> Iterator[Disagreement]:
             yield Disagreement("member-falsely-blamed", f"{member} caught up or was removed, yet: {run.sentences}")
 
 
+@functools.lru_cache(maxsize=16)
 def last_heal(run: Run) -> float:
     return max((quorum.with_heal(run, step).end for step in run.steps), default=run.end)
 
