@@ -6,7 +6,7 @@ from typing import Any
 from . import figures, quorum
 from .figures import ELECTION_TOLERANCE, OUTAGE_TOLERANCE, TICK, Bounds
 from .plan import Document
-from .run import Disagreement, Run
+from .run import Disagreement, ReportedStep, Run
 from .service import SILENCE_MAX
 from .spans import Span
 
@@ -95,9 +95,20 @@ def check_rows(run: Run) -> Iterator[Disagreement]:
                                f"listed as {listed:.2f} s, and its row has {in_row:.2f} s")
 
 
+def latest_recovery(run: Run, step: ReportedStep) -> float:
+    """While some keys may not be served, a step is recovering for as long as the lab's own bounds allow."""
+    seen = step.span.end + figures.recovery(run, step).most
+    if not (bounds := step.report.get("recoveryBounds")):
+        return seen
+    allowed = Span(step.span.end, step.span.end + as_bounds(bounds).most)
+    partial = [entry for name in ("writeOutages", "readOutages") for entry in run.verdict[name] or []
+               if any(reason.startswith("some keys") for reason in entry.get("bounds", {}).get("reasons", []))]
+    return max(seen, allowed.end) if any(whole_span(run, entry).overlaps(allowed) for entry in partial) else seen
+
+
 def check_attribution(run: Run) -> Iterator[Disagreement]:
     """A period belongs to the last step begun that was active or recovering at its start."""
-    recovered = {step.report["id"]: step.span.end + figures.recovery(run, step).most for step in run.steps}
+    recovered = {step.report["id"]: latest_recovery(run, step) for step in run.steps}
     for name in ("writeOutages", "readOutages", "elections"):
         # Releases without bounds rank the causes.
         for entry in (entry for entry in run.verdict[name] or [] if "bounds" in entry):
