@@ -17,6 +17,8 @@ STATE = "/srv/state"
 UNITS = "/etc/systemd/system"
 # Each flag of etcdctl for TLS, and the member's flag that names the file for it.
 CLIENT_FILES = {"cacert": "trusted-ca-file", "cert": "cert-file", "key": "key-file"}
+# One connection to each host. These options are not in ssh's configuration, where the lab would get them too.
+SSH = ("ssh", "-o", "ControlMaster=auto", "-o", "ControlPersist=yes", "-o", "ControlPath=/run/operator-ssh-%n")
 
 Endpoint = tuple[str, int]
 
@@ -48,7 +50,7 @@ def run(*command: str) -> subprocess.CompletedProcess[str]:
 
 
 def shell(host: str, script: str) -> str:
-    result = run("bash", "-c", script) if host == LOCAL else run("ssh", host, script)
+    result = run("bash", "-c", script) if host == LOCAL else run(*SSH, host, script)
     require(result.returncode == 0, f"{script} on {host}: {result.stderr}")
     return result.stdout
 

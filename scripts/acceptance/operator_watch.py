@@ -24,7 +24,8 @@ def fewest_listening(members: list[set[Endpoint]], action: Callable[[], object])
         result = pool.submit(action)
         while not result.done():
             # One look alone could see two restarts that follow each other.
-            fewest = min(fewest, max(count_listening(members), count_listening(members)))
+            if (count := count_listening(members)) < fewest:
+                fewest = min(fewest, max(count, count_listening(members)))
             time.sleep(0.05)
         result.result()
     return fewest
