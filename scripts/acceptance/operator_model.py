@@ -94,6 +94,8 @@ class Operator:
             self.step_check.check_success(stops_all=words[:2] == ["units", "uninstall"])
             if words[0] == "up" or words[:2] == ["units", "install"]:
                 self.step_check.unfinished.clear()
+        else:
+            self.step_check.check_refusal()
         return result
 
     def tern(self, command: str, waiting: tuple[str, ...] = ()) -> None:

@@ -21,7 +21,8 @@ import threading
 import time
 from collections.abc import Callable
 
-from operator_replay import replay
+from operator_journal import requested_jobs
+from operator_replay import check_order, replay
 from operator_site import LOCAL, STATE, UNITS, Failure, eventually, require, run, shell
 from operator_watch import fewest_listening
 
@@ -324,14 +325,13 @@ def check_units(unit_of: Callable[[Member], str]) -> None:
         require(state in ("inactive", "failed"), f"{other} on {member.host} is {state}")
 
 
-def check_moves(log: pathlib.Path, unit_of: Callable[[Member], str]) -> None:
-    """The planner must choose the members in the order in which systemd has started them. The hosts share a clock."""
-    def start(member: Member) -> int:
-        return int(shell(member.host, f"systemctl show --value -p ExecMainStartTimestampMonotonic {unit_of(member)}"))
-
-    planned = [step.members[0] for step in replay(log) if step.verb == "restart"]
-    started = [member.name for member in sorted(MEMBERS, key=start)]
-    require(planned == started, f"the planner moves {planned}, and systemd has started {started}")
+def check_moves(log: pathlib.Path, since: float) -> None:
+    """systemd must have stopped and started each member once, in the order of the planner's steps."""
+    steps = replay(log)
+    jobs = requested_jobs({member.host: {OLD_UNIT: member.name, member.new_unit: member.name} for member in MEMBERS},
+                          since)
+    check_order(jobs, steps)
+    require(len(jobs) == 2 * len(steps) == 2 * len(MEMBERS), f"the steps are {steps}, and systemd's jobs {jobs}")
 
 
 def check_backup(output: str) -> None:
@@ -409,9 +409,10 @@ class Trial:
         require(host_files() == files, "a host's files were changed without --yes")
 
     def take_over(self) -> None:
+        begun = time.time()
         output = self.under_load("take-over", "units", "install", "cluster.yaml", "--take-over", "--yes")
         check_units(lambda member: member.new_unit)
-        check_moves(STEPS, lambda member: member.new_unit)
+        check_moves(STEPS, begun)
         check_backup(output)
         check_old_unit_stays_down()
         boot_all_hosts()
@@ -424,8 +425,9 @@ class Trial:
         STEPS.write_text("")
         kept = pathlib.Path("kept-steps.jsonl")
         kept.hardlink_to(STEPS)
+        begun = time.time()
         self.under_load("hand-back", "units", "uninstall", NAME, "--hand-back")
-        check_moves(kept, lambda _: OLD_UNIT)
+        check_moves(kept, begun)
         check_units(lambda _: OLD_UNIT)
         boot_all_hosts()
         check_units(lambda _: OLD_UNIT)
