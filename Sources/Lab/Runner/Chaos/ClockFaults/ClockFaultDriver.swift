@@ -115,7 +115,16 @@ actor ClockFaultDriver: FaultDriver {
         let results = await members.probeEach { [await self.probe($0, phase)] }
         guard phase == .during else { return await results + self.strobe.results }
         await self.strobe.start(self.clock) { offset in
-            for member in members { try await self.set(member, wallOffset: offset, rate: 1) }
+            var offsets: [Int64] = []
+            for member in members {
+                try await self.set(member, wallOffset: offset, rate: 1)
+                // A process that has started since then has the true time.
+                guard let reading = await self.reading(of: member),
+                    reading.error != nil || offset == 0
+                else { continue }
+                offsets.append(reading.error?.offset ?? 0)
+            }
+            return offsets
         }
         return results
     }

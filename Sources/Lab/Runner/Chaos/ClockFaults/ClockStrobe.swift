@@ -1,28 +1,39 @@
 package import Faults
 
-/// Moves a wall clock between its jump and the true time until it is stopped.
+/// Moves a wall clock between its jump and the true time until it is stopped, and checks each move.
 package actor ClockStrobe {
+    /// Takes the distance from the true time in nanoseconds, and returns those read back from the processes.
+    package typealias Setter = @Sendable (Int64) async throws -> [Int64]
+
     private var task: Task<Void, Never>?
     private var isStopped = false
-    private var jumps = 0
+    /// The jumps that were read back from a process.
+    private var provenJumps = 0
     private var failure: String?
 
     package init() {}
 
     /// Does nothing unless the fault is a strobe.
-    ///
-    /// `set` takes the distance from the true time in nanoseconds.
-    package func start(_ clock: ClockFault, set: @escaping @Sendable (Int64) async throws -> Void) {
+    package func start(_ clock: ClockFault, set: @escaping Setter) {
         guard let interval = clock.strobe, self.task == nil, !self.isStopped else { return }
         self.task = Task {
+            var wanted: Int64 = 0
             while (try? await Task.sleep(for: .nanoseconds(interval))) != nil {
                 // A cancelled jump could leave the process stopped.
-                let jump = Task { [jumps] in try await set(jumps % 2 == 0 ? 0 : clock.jump) }
+                let jump = Task { [wanted] in try await set(wanted) }
                 do {
-                    try await jump.value
-                    self.jumps += 1
+                    self.check(try await jump.value, wanted: wanted)
+                    wanted = clock.jump - wanted
                 } catch { self.failure = self.failure ?? "a jump failed: \(error)" }
             }
+        }
+    }
+
+    private func check(_ offsets: [Int64], wanted: Int64) {
+        if offsets.contains(where: { $0 != wanted }) {
+            self.failure = self.failure ?? "a process did not follow a jump"
+        } else if !offsets.isEmpty {
+            self.provenJumps += 1
         }
     }
 
@@ -38,7 +49,11 @@ package actor ClockStrobe {
         if let failure = self.failure {
             return [ProbeResult(phase: .during, name: "strobe", passed: false, detail: failure)]
         }
-        let detail = "further jumps: \(self.jumps)"
+        guard self.provenJumps > 0 else {
+            let reason = "no further jump has reached a process"
+            return [ProbeResult(phase: .after, name: "strobe", preventedBy: reason)]
+        }
+        let detail = "further jumps: \(self.provenJumps)"
         return [ProbeResult(phase: .after, name: "strobe", passed: true, detail: detail)]
     }
 }

@@ -73,7 +73,14 @@ package actor WallClockDriver: FaultDriver {
         return trees.flatMap(\.processes)
     }
 
-    private func step(_ members: [String], to offset: Int64, isStrobe: Bool = false) async {
+    /// Returns the offsets that are read back from the processes which have the patch.
+    @discardableResult
+    private func step(
+        _ members: [String],
+        to offset: Int64,
+        isStrobe: Bool = false
+    ) async -> [Int64] {
+        var offsets: [Int64] = []
         let lab = ProcessIdentity.current.pid
         let children = ProcessTable.all().filter { $0.parent == lab }.map(\.pid)
         for member in members {
@@ -89,7 +96,9 @@ package actor WallClockDriver: FaultDriver {
                     continuation.resume()
                 }
             }
+            offsets += processes.compactMap(clock.offset(in:))
         }
+        return offsets
     }
 
     private func sweep(_ members: [String], awaitingReads: Bool) async {

@@ -86,7 +86,10 @@ package final class MemberClock: Sendable {
     }
 
     /// Whether a process or a thread has the patch of this member.
-    package func owns(_ thread: Int32) -> Bool { (try? self.patch(of: thread).offset()) != nil }
+    package func owns(_ thread: Int32) -> Bool { self.offset(in: thread) != nil }
+
+    /// The distance from the true time that is in a process's memory; nil if it lacks the patch.
+    package func offset(in thread: Int32) -> Int64? { try? self.patch(of: thread).offset() }
 
     /// Gives a running process the current offset; false if it has no patch, or its memory is closed to the lab.
     ///
