@@ -140,9 +140,13 @@ extension ResolvedCluster {
         for member: ResolvedMember,
         adding more: [String: String] = [:]
     ) -> [String] {
+        // Each poll of a member comes here, and a pattern is compiled at each use.
+        func hasBrace(_ word: String) -> Bool { word.utf8.contains(UInt8(ascii: "{")) }
+        guard words.contains(where: hasBrace) else { return words }
         let values = self.placeholders(of: member).merging(more) { $1 }
         return words.map { word in
-            word.replacing(/\$?\{([A-Za-z.]+)\}/) { match in
+            guard hasBrace(word) else { return word }
+            return word.replacing(/\$?\{([A-Za-z.]+)\}/) { match in
                 (match.0.first == "$" ? nil : values[String(match.1)]) ?? String(match.0)
             }
         }
