@@ -35,11 +35,14 @@ package struct FaultSkipped: Error {
     package let reason: String
 
     /// Nil if the error is a failure of the lab, or a mistake in the fault.
-    package init?(after error: any Error) {
-        guard
-            error is FaultNotReady || error is UnfitFault
-                || (error as? ChaosError)?.code == .inapplicable
-        else { return nil }
+    ///
+    /// An operation may be refused only because an earlier one was skipped, as with a promotion after an addition.
+    package init?(after error: any Error, isOperation: Bool = false) {
+        let cannotApply =
+            (error as? ChaosError).map { $0.code == .inapplicable }
+            ?? (error is FaultNotReady || error is UnfitFault
+                || isOperation && (error as? any ExitCoded)?.exitCode == 64)
+        guard cannotApply else { return nil }
         self.reason = "\(error)"
     }
 }

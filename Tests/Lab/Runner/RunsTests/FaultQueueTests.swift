@@ -7,6 +7,7 @@ import Testing
         ("kill n1", "pause n2", true), ("kill n1 --at sync", "pause n2", true),
         ("delay n1 1s --at call:*", "isolate n2", true), ("kill n1 --at sync", "pause n1", false),
         ("kill n1", "kill @any", false), ("kill n1 --at @wal", "pause n2", false),
+        ("isolate n1", "isolate n2", true),
     ])
     func `an optional fault overtakes a late one on another member`(
         late: String,
@@ -26,5 +27,28 @@ import Testing
             steps.indices.forEach(queue.enter)
             #expect(queue.isClear(0) && queue.isClear(1) == (overtakes && isOptional))
         }
+    }
+
+    private func queue(of faults: String...) throws -> FaultQueue {
+        let steps = try faults.enumerated().map { index, text in
+            let fault = try Fault(parsing: text)
+            return ScheduledFault(
+                at: Int64(index) * 10,
+                fault: fault,
+                duration: fault.isInstant ? nil : 5,
+                isOptional: true
+            )
+        }
+        return FaultQueue(FaultSchedule(steps))
+    }
+
+    @Test func `an operation holds up only the faults on the member that it adds`() throws {
+        let queue = try self.queue(of: "kill @leader", "add n4", "kill n4", "kill @any")
+        for index in 1...3 { queue.enter(index) }
+        #expect(!queue.isClear(2) && queue.isClear(3))
+
+        let late = try self.queue(of: "kill @leader", "add n4")
+        late.enter(1)
+        #expect(late.tryToEnter(0) == nil)
     }
 }

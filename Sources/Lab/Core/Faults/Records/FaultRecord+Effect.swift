@@ -35,15 +35,18 @@ extension FaultRecord {
         return wasIneffective || self.wasSkipped || self.didNothing
     }
 
-    /// Whether it is optional, and found no connection, file call or crash point to act on.
+    /// Whether it is optional, and found no connection, file call or crash point, or is a hand-over that failed.
     ///
     /// It then counts like a step that was skipped. Any other fault without effect shows a failure of the lab.
     package var wasLeftOut: Bool {
+        guard self.isOptional == true, self.outcome == .ineffective else { return false }
+        // Under other faults, no member may be able to take over. The members stay as they were.
+        if self.fault.has(.movesLeader) { return true }
         let awaitsActivity =
             self.fault.link != nil && self.fault.isInstant || self.missedItsPoint
             || self.fault.disk != nil && !self.fault.keepsDown
-        return self.isOptional == true && self.outcome == .ineffective && awaitsActivity
-            && self.probes.allSatisfy { $0.passed || $0.phase == .during } && self.wasIdle
+        return awaitsActivity && self.probes.allSatisfy { $0.passed || $0.phase == .during }
+            && self.wasIdle
     }
 
     /// Whether one of these, other than an operation, was active at its start.

@@ -15,7 +15,8 @@ extension FaultInjector {
         seed: UInt64,
         patience: Duration,
         holder: String?,
-        origin: FaultOrigin
+        origin: FaultOrigin,
+        isOptional: Bool
     ) async throws -> (driver: any FaultDriver, action: FaultAction, requested: Int64) {
         try self.checkIsCapable(of: fault)
         let driver = try self.driver(for: fault)
@@ -33,7 +34,10 @@ extension FaultInjector {
                     throw FaultNotReady("\(fault): there is no leader")
                 }
                 let action = await driver.widen(try resolver.action(of: fault))
-                for name in action.members + action.links.map({ "\($0.source)" })
+                // Nearly every link fault touches a slow member, whose links exist before it is ready.
+                let sources = action.links.map { "\($0.source)" }
+                    .filter { !isOptional || self.member($0) == nil }
+                for name in action.members + sources
                 where await [.starting, .waiting].contains(self.state(ofService: name)) {
                     throw FaultNotReady("\(fault): \(name) is not ready yet")
                 }

@@ -149,10 +149,11 @@ package actor FaultInjector {
                 seed: seed,
                 patience: patience,
                 holder: holder,
-                origin: origin
+                origin: origin,
+                isOptional: isOptional
             )
         } catch  where isOptional {
-            throw FaultSkipped(after: error) ?? error
+            throw FaultSkipped(after: error, isOperation: fault.operation != nil) ?? error
         }
         self.lastID += 1
         var record = FaultRecord(

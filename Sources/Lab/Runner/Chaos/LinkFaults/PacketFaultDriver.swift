@@ -221,6 +221,11 @@ package actor PacketFaultDriver: LinkDriver {
         func result(_ passed: Bool, _ detail: String) -> ProbeResult {
             ProbeResult(phase: phase, name: "link \(link)", passed: passed, detail: detail)
         }
+        // A request that another fault holds up would delay this one until its timeout.
+        if phase == .before, let other = await self.injector.hindrance(of: link, besides: fault.id)
+        {
+            return ProbeResult(phase: phase, name: "link \(link)", preventedBy: other)
+        }
         let deadline = ContinuousClock.now + self.injector.limits.working
         while true {
             let limit = phase == .during ? fault.silence(self.injector.limits) : .seconds(1)

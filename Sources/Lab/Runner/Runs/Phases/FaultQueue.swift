@@ -27,11 +27,11 @@ package final class FaultQueue: Sendable {
     }
 
     /// Enters a fault unless it would have to wait; then it returns the step that is in the way.
-    func tryToEnter(_ index: Int, trigger: String? = nil) -> ScheduledFault? {
+    package func tryToEnter(_ index: Int, trigger: String? = nil) -> ScheduledFault? {
         let fault = self.steps[index].fault
         let entry = Entry(index: index, fault: trigger.map(fault.triggered(by:)) ?? fault)
         return self.entries.withLock { entries in
-            if let obstacle = entries.first(where: { self.areApart($0, entry) }) {
+            if let obstacle = self.obstacle(to: entry, among: entries[...]) {
                 return self.steps[obstacle.index]
             }
             entries.append(entry)
@@ -55,7 +55,7 @@ package final class FaultQueue: Sendable {
                 guard let own = entries.firstIndex(where: { $0.index == index }) else {
                     return true
                 }
-                return !entries[..<own].contains { self.areApart($0, entries[own]) }
+                return self.obstacle(to: entries[own], among: entries[..<own]) == nil
             }
     }
 
@@ -94,17 +94,38 @@ package final class FaultQueue: Sendable {
         self.entries.withLock { $0.removeAll { $0.index == index } }
     }
 
+    /// An optional fault that waits for its member to be added does not pass that delay on.
+    private func obstacle(to entry: Entry, among earlier: ArraySlice<Entry>) -> Entry? {
+        let joining = earlier.compactMap(\.fault.addedMember)
+        return earlier.first { other in
+            let isPassed =
+                self.steps[entry.index].mayOvertake && self.steps[other.index].mayOvertake
+                && other.fault.namedMembers.contains(where: joining.contains)
+            return !isPassed && self.areApart(other, entry)
+        }
+    }
+
+    /// Whether `second` must wait for `first`, which has entered before it.
     private func areApart(_ first: Entry, _ second: Entry) -> Bool {
         if abs(first.index - second.index) == 1, self.isTrigger(max(first.index, second.index)) {
             return false
         }
         let (one, other) = (self.steps[first.index], self.steps[second.index])
+        let mayOverlap = one.mayOvertake && other.mayOvertake
+        // The rules of link faults combine. Only one event must not use up all steps that wait for it.
+        if mayOverlap, one.fault.link != nil, other.fault.link != nil,
+            one.condition == nil || other.condition == nil
+        {
+            return false
+        }
         // The time of a step with a condition is not known in advance.
         if one.condition != nil || other.condition != nil {
             return first.fault.mayCollide(with: second.fault)
         }
+        // A fault that has waited for a leader may find a later operation in progress.
+        if one.fault.runsToCompletion, other.mayOvertake { return Self.ends(one, before: other) }
         guard Self.ends(one, before: other) || Self.ends(other, before: one) else { return false }
-        return !(one.mayOvertake && other.mayOvertake) || first.fault.mayCollide(with: second.fault)
+        return !mayOverlap || first.fault.mayCollide(with: second.fault)
     }
 
     /// An operation takes as long as it takes: other faults start on time and overlap it.

@@ -20,6 +20,7 @@ final class ScheduleRunner: Sendable {
     private let target: any LoadTarget
     private let session: RunSession
     private let queue: FaultQueue
+    private let conditions: SharedConditions
     private let healer: FaultHealer
     private let supervision: RunSupervision
     private let interimReads: InterimReads
@@ -42,6 +43,7 @@ final class ScheduleRunner: Sendable {
             supervision.session.experiment.isSequential
             ? .max / 2 : supervision.session.experiment.duration
         self.queue = FaultQueue(self.schedule)
+        self.conditions = SharedConditions(supervision.session)
         self.client = supervision.client
         self.healer = FaultHealer(supervision)
         self.interimReads = InterimReads(supervision, target: target)
@@ -110,45 +112,47 @@ final class ScheduleRunner: Sendable {
         defer { self.queue.leave(index) }
         // Reads after the condition is met would miss its moment.
         await self.interimReads.read(before: step.fault)
-        var watcher = ConditionWatcher(condition, in: self.session)
         var heldBack: String?
-        while self.recorder.clock.now < start + self.duration {
-            guard !self.board.endsEarly, (try? await Task.sleep(for: .milliseconds(3))) != nil
-            else { return }
-            guard let member = watcher.member() else { continue }
-            if let obstacle = self.queue.tryToEnter(index, trigger: member) {
-                heldBack =
-                    "\(member) met its condition only while the conflicting fault \"\(obstacle.fault)\" was active"
-                continue
+        let match = await self.conditions.firstMatch(
+            of: condition,
+            forStep: index,
+            until: start + self.duration
+        ) { member in
+            guard let obstacle = self.queue.tryToEnter(index, trigger: member) else { return true }
+            heldBack =
+                "\(member) met its condition only while the conflicting fault \"\(obstacle.fault)\" was active"
+            return false
+        }
+        guard let (member, watcher) = match else {
+            guard !self.board.endsEarly, !Task.isCancelled else { return }
+            guard !step.isOptional else {
+                return self.skip(step, because: heldBack ?? "its condition was not met")
             }
-            self.recorder.note("\(member) met the condition \"\(condition)\"")
-            let due = self.recorder.clock.now
-            let ending = Task { [watcher] in await watcher.lastActivity(of: member) }
-            let record = await self.inject(index, trigger: member)
-            ending.cancel()
-            guard let record else { return }
-            self.noteDelay(of: record, plannedAt: due)
-            // A delay begins with its first hold, for which the injection waits.
-            let begun = record.fault.has(.actsOnlyAtPoint) ? Int64.max : record.effectiveStart
-            if let begun, await ending.value < begun {
-                let sentence =
-                    "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
-                self.recorder.record(NoteEvent(text: sentence, lateFault: record.id))
-                if !step.isOptional { self.session.doubt(.faultNotVerified, sentence) }
-            }
-            if let duration = step.duration {
-                await self.awaitEnd(of: record, after: duration, start: start)
-            }
+            self.session.doubt(
+                .faultNotInjected,
+                heldBack.map { "The fault \"\(step.fault)\" was not injected, because \($0)." }
+                    ?? "The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met."
+            )
             return
         }
-        guard !step.isOptional else {
-            return self.skip(step, because: heldBack ?? "its condition was not met")
+        self.recorder.note("\(member) met the condition \"\(condition)\"")
+        let due = self.recorder.clock.now
+        let ending = Task { await watcher.lastActivity(of: member) }
+        let record = await self.inject(index, trigger: member)
+        ending.cancel()
+        guard let record else { return }
+        self.noteDelay(of: record, plannedAt: due)
+        // A delay begins with its first hold, for which the injection waits.
+        let begun = record.fault.has(.actsOnlyAtPoint) ? Int64.max : record.effectiveStart
+        if let begun, await ending.value < begun {
+            let sentence =
+                "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
+            self.recorder.record(NoteEvent(text: sentence, lateFault: record.id))
+            if !step.isOptional { self.session.doubt(.faultNotVerified, sentence) }
         }
-        self.session.doubt(
-            .faultNotInjected,
-            heldBack.map { "The fault \"\(step.fault)\" was not injected, because \($0)." }
-                ?? "The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met."
-        )
+        if let duration = step.duration {
+            await self.awaitEnd(of: record, after: duration, start: start)
+        }
     }
 
     /// Keeps the planned pause between the recovery from one step and the start of the next.
@@ -289,11 +293,8 @@ final class ScheduleRunner: Sendable {
             isLed = !self.board.snapshot.leader.isEmpty
             return isLed && self.queue.tryToEnter(index) == nil
         }
-        if isDue {
-            // The board may still show a leader that is gone.
-            if (try? await self.client.send(.resolve(targets: [.leader]))) != nil { return true }
-            isLed = false
-        }
+        // If the board still shows a leader that is gone, the supervisor skips the fault.
+        if isDue { return true }
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
@@ -401,6 +402,7 @@ final class ScheduleRunner: Sendable {
                 $0.id > earlier && $0.fault == fault && $0.outcome != .effective
             }
             if let record { await self.events.take(record) }
+            if record?.wasLeftOut == true { return nil }
             if let record, record.isOperation, let complaint = record.complaint,
                 complaint.contains("\(error)")
             {
