@@ -130,6 +130,29 @@ extension Shell {
         #expect(small.clients == 3 && small.duration < 7_000_000_000 && runs < 70)
     }
 
+    @Test func `a violation that seldom returns still shrinks to a few faults`() async throws {
+        var experiment = Experiment(name: "", file: "", clusterFile: "")
+        experiment.duration = 30_000_000_000
+        experiment.steps = try (0..<24).map {
+            ScheduledFault(
+                at: Int64($0) * 1_000_000_000,
+                fault: try Fault(parsing: "\($0 % 8 == 3 ? "isolate" : "kill") n\($0)"),
+                duration: 500_000_000
+            )
+        }
+        let needed = experiment.steps.map(\.fault).filter { $0.kind == .isolate }
+        var tries: [Experiment: Int] = [:]
+        let small = try await experiment.shrunk(attempts: 1) { next in
+            while let proposal = next() {
+                tries[proposal, default: 0] += 1
+                let hasCulprits = needed.allSatisfy(proposal.steps.map(\.fault).contains)
+                if hasCulprits, tries[proposal] == 2 { return proposal }
+            }
+            return nil
+        }
+        #expect(small.steps.map(\.fault) == needed)
+    }
+
     @Test(arguments: [
         ("quick --repeat 0", "from 1 to"),
         ("quick --vary colour=a,b", "store, cluster, endpoint-check, flags.NAME or settings.NAME"),

@@ -53,7 +53,9 @@ package final class RecordedRun: Sendable {
         if !experiment.isSequential, let start = phases.first(where: { $0.event == .load })?.time,
             let end = phases.first(where: { $0.event == .recovery })?.time
         {
-            experiment.steps.removeAll { $0.at > end - start }
+            // Faults in progress outlast a violation, but no new one starts.
+            let last = history.faults.map(\.requestedStart).max() ?? start
+            experiment.steps.removeAll { $0.at > ($0.isOptional ? min(last, end) : end) - start }
             experiment.duration = min(
                 experiment.duration,
                 (max(0, end - start) / 1_000_000_000 + 3) * 1_000_000_000

@@ -1,4 +1,5 @@
 package import Experiments
+import Histories
 import TerminalText
 import Workloads
 import Faults
@@ -6,6 +7,9 @@ import Faults
 extension Experiment {
     /// The load that stays around faults when idle time is removed, in nanoseconds.
     private static let margin: Int64 = 1_000_000_000
+
+    /// The most faults with which a failure is still easy to read.
+    private static let fewFaults = 6
 
     /// `3 faults, 6 clients, 20s`.
     package var size: String {
@@ -18,21 +22,24 @@ extension Experiment {
 
     /// The smallest form of a resolved experiment that still fails.
     ///
-    /// Every proposal is tried once before any is tried again, up to `attempts` times. `failing` takes
-    /// proposals from its argument until it can return one that fails; otherwise it returns nil.
+    /// Every proposal is tried once before any is tried again, up to `attempts` times. While many faults
+    /// are left, it only removes faults, with two more attempts, since other changes make a failure rarer.
+    /// `failing` takes proposals from its argument until it can return one that fails; otherwise it returns nil.
     package func shrunk(
         attempts: Int,
         failing: (_ next: () -> Experiment?) async throws -> Experiment?
     ) async throws -> Experiment {
+        let cuts: [ShrinkSearch<Experiment>.Step] = [{ $0.cuts.map(\.withoutIdleTime) }]
         let steps: [ShrinkSearch<Experiment>.Step] = [
-            { ($0.withLastFaults + $0.withFewerFaults).map(\.withoutIdleTime) },
-            { $0.shorter }, { $0.withFewerClients },
+            cuts[0], { $0.shorter }, { $0.withFewerClients },
             { $0.withShorterFaults }, { $0.withFewerFaults },
         ]
         var search = ShrinkSearch(smallest: self)
         var tries: [Experiment: Int] = [:]
-        for round in 1...attempts {
-            try await search.shrink(by: steps) { proposals in
+        let rounds = (1...attempts + 2).map { ($0, true) } + (1...attempts).map { ($0, false) }
+        for (round, onlyCuts) in rounds {
+            if onlyCuts, search.smallest.steps.count <= Self.fewFaults { continue }
+            try await search.shrink(by: onlyCuts ? cuts : steps) { proposals in
                 var taken: [Experiment] = []
                 let found = try await failing {
                     guard
@@ -58,9 +65,23 @@ extension Experiment {
         return copy
     }
 
+    /// With fewer faults, the largest cut first.
+    private var cuts: [Experiment] {
+        (self.withLastFaults + self.withoutOneKind + self.withFewerFaults).enumerated()
+            .sorted { ($0.element.steps.count, $0.offset) < ($1.element.steps.count, $1.offset) }
+            .map(\.element)
+    }
+
+    /// Without all faults of one kind, since those that matter may be far apart in a dense run.
+    private var withoutOneKind: [Experiment] {
+        self.steps.map(\.fault.kind).distinct.map { kind in
+            self.changed { $0.steps.removeAll { $0.fault.kind == kind } }
+        }
+    }
+
     /// With only the last few of many faults, since a run ends soon after its violation.
     private var withLastFaults: [Experiment] {
-        [3, 6].filter { 2 * $0 < self.steps.count }.map { count in
+        [3, Self.fewFaults].filter { 2 * $0 < self.steps.count }.map { count in
             self.changed { $0.steps = $0.steps.suffix(count) }
         }
     }
