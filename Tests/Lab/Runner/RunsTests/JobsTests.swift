@@ -4,9 +4,42 @@ import TestSupport
 import Testing
 
 @Suite struct JobsTests {
-    @Test(arguments: [(2, 23, 4), (64, 256, 128), (64, 8, 8), (4, 0, 1)])
-    func `the default follows processors and memory`(processors: Int, gibibytes: Int, jobs: Int) {
-        #expect(JobCount(processors: processors, memoryBytes: gibibytes << 30).current == jobs)
+    @Test(arguments: [(2, 23, 8), (64, 128, 128), (64, 8, 8), (4, 0, 1)])
+    func `the limit follows processors and memory`(processors: Int, gibibytes: Int, jobs: Int) {
+        #expect(JobCount(processors: processors, memoryBytes: gibibytes << 30).limit == jobs)
+    }
+
+    @Test(arguments: [(0.1, 8), (0.2, 7), (0.5, 3), (1.5, 2)])
+    func `jobs start while the processors have room`(processorsPerJob: Double, jobs: Int) {
+        var count = JobCount(processors: 2, memoryBytes: nil)
+        var running = 0
+        for _ in 0..<20 {
+            running = max(running, count.current)
+            count.noteUtilisation(min(1, Double(running) * processorsPerJob / 2), running: running)
+        }
+        #expect(running == jobs)
+        count.noteUtilisation(1, running: running)
+        #expect(count.current == max(2, jobs - 1))
+    }
+
+    @Test(arguments: [(true, 4, 0.5), (true, 1, 1.0), (false, 4, 0.5), (false, 2, 1.0)])
+    func `a quota or a busy machine leaves less room`(
+        hasCgroup: Bool,
+        usable: Int,
+        share: Double
+    ) throws {
+        // In each second, this cgroup and another each keep one of four processors busy.
+        func times(after seconds: Int) -> ProcessorTimes? {
+            let files = [
+                "/proc/stat": "cpu  \(seconds * 200) 0 0 \(seconds * 200) 0 0 0 0 0 0\n"
+                    + "cpu0\ncpu1\ncpu2\ncpu3\nintr 1\n",
+                "/proc/self/cgroup": hasCgroup ? "0::/job\n" : "",
+                "/sys/fs/cgroup/job/cpu.stat": "usage_usec \(seconds * 1_000_000)\nuser_usec 1\n",
+            ]
+            return ProcessorTimes { files[$0] }
+        }
+        let earlier = try #require(times(after: 1))
+        #expect(times(after: 3)?.utilisation(since: earlier, usable: usable) == share)
     }
 
     @Test(arguments: [("max", 8 << 30), ("1048576", 1 << 20)])
@@ -19,7 +52,8 @@ import Testing
     }
 
     @Test func `one stall lowers the count once, and it recovers`() {
-        var count = JobCount(processors: 4, memoryBytes: nil)
+        var count = JobCount(processors: 2, memoryBytes: nil)
+        count.noteUtilisation(0, running: 8)
         for _ in 0..<8 { count.noteRun(wasLate: true) }
         #expect(count.current == 6)
         for _ in 0..<100 { count.noteRun(wasLate: true) }
@@ -66,7 +100,7 @@ import Testing
             result.errors.contains("run 2/2") && result.output.contains("of 2 runs held"),
             "\(result.errors)"
         )
-        let hasRoom = JobCount(processors: 1, memoryBytes: UsableMemory.bytes()).current > 1
+        let hasRoom = JobCount(processors: 1, memoryBytes: UsableMemory.bytes()).limit > 1
         #expect(result.errors.contains("2 at a time") == (areParallel && hasRoom))
     }
 }

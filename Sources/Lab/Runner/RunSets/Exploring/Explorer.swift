@@ -157,7 +157,7 @@ package struct Explorer: Sendable {
     private func announce(after finishedRuns: Int) {
         let first = self.seeds.lowerBound + UInt64(self.limits.shard.number - 1)
         self.printer.say(
-            "search \(self.directory.id) on \(self.space.storeName): first seed \(first), \(self.jobs.count) at a time"
+            "search \(self.directory.id) on \(self.space.storeName): first seed \(first), \(self.jobs.isFixed ? "" : "up to ")\(self.jobs.limit) at a time"
         )
         if self.space.substitutesStore {
             self.printer.say("note: \(Caveat.substituteStore.sentence)")

@@ -9,6 +9,9 @@ import Verdicts
 
 /// Performs work with a limit on the number of items in progress.
 package final class Jobs: Sendable {
+    /// The time over which the use of the processors is measured.
+    private static let measuringTime = Duration.seconds(2)
+
     private let state: Mutex<JobCount>
 
     /// Without a count, it follows the machine and the lab's delays.
@@ -20,6 +23,7 @@ package final class Jobs: Sendable {
     }
 
     var count: Int { self.state.withLock { $0.current } }
+    var limit: Int { self.state.withLock { $0.limit } }
     var isFixed: Bool { self.state.withLock { $0.isFixed } }
 
     func note(_ run: Judgement) {
@@ -32,6 +36,15 @@ package final class Jobs: Sendable {
         if after < before { ProgressPrinter().say("the lab was late: now \(after) at a time") }
     }
 
+    /// Nil if it is unknown, or the task is cancelled.
+    private static func measureUtilisation() async -> Double? {
+        let earlier = ProcessorTimes()
+        guard (try? await Task.sleep(for: Self.measuringTime)) != nil, let earlier else {
+            return nil
+        }
+        return ProcessorTimes()?.utilisation(since: earlier, usable: Processors.usable)
+    }
+
     /// Takes items from `next` whenever a job is free, and passes their results to `finish`.
     ///
     /// When `finish` returns false, no item starts any more, and those in progress are cancelled.
@@ -41,19 +54,38 @@ package final class Jobs: Sendable {
         work: @escaping @Sendable (Item) async throws -> Result,
         finish: (Item, Result) throws -> Bool
     ) async throws {
-        try await withThrowingTaskGroup(of: (Item, Result).self) { group in
-            var running = 0
+        try await withThrowingTaskGroup(of: Outcome<Item, Result>.self) { group in
+            var (running, isMeasuring) = (0, false)
             while true {
                 while running < self.count, !group.isCancelled, let item = try await next() {
-                    group.addTask { (item, try await work(item)) }
+                    group.addTask { .finished(item, try await work(item)) }
                     running += 1
                 }
-                guard let (item, result) = try await group.next() else { return }
-                running -= 1
-                if try !finish(item, result) { group.cancelAll() }
+                guard running > 0 else { return group.cancelAll() }
+                if !self.isFixed, !isMeasuring, !group.isCancelled {
+                    group.addTask { .measured(await Self.measureUtilisation()) }
+                    isMeasuring = true
+                }
+                switch try await group.next() {
+                case .finished(let item, let result)?:
+                    running -= 1
+                    if try !finish(item, result) { group.cancelAll() }
+                case .measured(let share)?:
+                    isMeasuring = false
+                    // The last few items say nothing about the number that would fit.
+                    guard let share, running >= self.count else { continue }
+                    self.state.withLock { [running] in $0.noteUtilisation(share, running: running) }
+                case nil: return
+                }
             }
         }
     }
+}
+
+/// What a task of `Jobs.perform` ends with.
+private enum Outcome<Item: Sendable, Result: Sendable>: Sendable {
+    case finished(Item, Result)
+    case measured(Double?)
 }
 
 extension RunCourse {

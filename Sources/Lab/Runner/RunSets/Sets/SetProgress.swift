@@ -26,7 +26,7 @@ final class SetProgress: Sendable {
     func announce(_ id: String) {
         let runs =
             Figures.quantity(self.planned, "run")
-            + (self.jobs > 1 ? ", \(self.jobs) at a time" : "")
+            + (self.jobs > 1 ? ", up to \(self.jobs) at a time" : "")
         self.printer.say("set \(id): \(runs), \(self.timeLeft)")
     }
 

@@ -178,7 +178,7 @@ package struct SetRunner: Sendable {
     /// Cancelling the task returns the finished runs.
     package func run() async throws -> SetReport {
         var set = self.start
-        let jobs = min(self.jobs.count, set.planned)
+        let jobs = min(self.jobs.limit, set.planned)
         let progress = SetProgress(
             planned: set.planned,
             jobs: jobs,
@@ -210,7 +210,7 @@ package struct SetRunner: Sendable {
             let child = self.child(ofRun: index)
             let limit = child.seeksSymptoms ? try child.options.hangLimit() : .max
             return try await child.run(among: self.jobs, seeking: self.symptom, within: limit) {
-                progress.redraw(self.jobs.count > 1 ? nil : self.title(ofRun: index))
+                progress.redraw(self.jobs.limit > 1 ? nil : self.title(ofRun: index))
             }
         } finish: { index, sample in
             guard var sample else { return false }

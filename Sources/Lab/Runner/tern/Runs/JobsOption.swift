@@ -5,7 +5,7 @@ struct JobsOption: ParsableArguments {
     @Option(
         name: [.customShort("j"), .customLong("jobs")],
         help: ArgumentHelp(
-            "Runs at the same time. By default, up to two for each processor, or one if runs could disturb each other.",
+            "Runs at the same time. By default, as many as the processors have room for, or one if runs could disturb each other.",
             valueName: "count"
         )
     )
