@@ -90,12 +90,13 @@ class Operator:
             require(plan.returncode in (0, 3, 64) and "--dry-run" not in plan.stderr, f"dry run: {plan.stderr}")
             self.step_check.check_nothing_happened()
         result = self.attempt(command, depth=depth)
-        if result.returncode == 0:
+        # The steps during a status are those of an interrupted command, which the supervisor continues.
+        if result.returncode == 0 and words[0] != "status":
             self.step_check.check_success(stops_all=words[:2] == ["units", "uninstall"])
             if words[0] == "up" or words[:2] == ["units", "install"]:
                 self.step_check.unfinished.clear()
         else:
-            self.step_check.check_refusal()
+            self.step_check.check_unfinished()
         return result
 
     def tern(self, command: str, waiting: tuple[str, ...] = ()) -> None:

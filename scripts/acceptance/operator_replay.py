@@ -125,7 +125,7 @@ class StepCheck:
         require(not self.new_steps(), "a dry run has performed a step")
         check_order(self.jobs(), self.unfinished)
 
-    def check_refusal(self) -> None:
+    def check_unfinished(self) -> None:
         jobs = self.jobs()
         self.unfinished += self.new_steps()
         check_order(jobs, self.unfinished)
@@ -134,7 +134,7 @@ class StepCheck:
         # A step is logged before it is performed, so the log is read last.
         after, jobs = Units.read(self.site), self.jobs()
         steps = self.new_steps()
-        allowed = [*self.unfinished, *steps, *([Step("stop", self.everybody)] if stops_all else [])]
+        allowed = self.unfinished + ([Step("stop", self.everybody)] if stops_all and not steps else steps)
         check_order(jobs, allowed)
 
         ended = {name for name, invocation in self.before.active.items() if after.active.get(name) != invocation}

@@ -21,8 +21,8 @@ import threading
 import time
 from collections.abc import Callable
 
-from operator_journal import requested_jobs
-from operator_replay import check_order, replay
+from operator_journal import Job, requested_jobs
+from operator_replay import replay
 from operator_site import LOCAL, STATE, UNITS, Failure, eventually, require, run, shell
 from operator_watch import fewest_listening
 
@@ -327,11 +327,12 @@ def check_units(unit_of: Callable[[Member], str]) -> None:
 
 def check_moves(log: pathlib.Path, since: float) -> None:
     """systemd must have stopped and started each member once, in the order of the planner's steps."""
-    steps = replay(log)
-    jobs = requested_jobs({member.host: {OLD_UNIT: member.name, member.new_unit: member.name} for member in MEMBERS},
-                          since)
-    check_order(jobs, steps)
-    require(len(jobs) == 2 * len(steps) == 2 * len(MEMBERS), f"the steps are {steps}, and systemd's jobs {jobs}")
+    moved = [step.members[0] for step in replay(log) if step.verb == "restart"]
+    require(sorted(moved) == [member.name for member in MEMBERS], f"the planner moves {moved}")
+    units = {member.host: {OLD_UNIT: member.name, member.new_unit: member.name} for member in MEMBERS}
+    jobs = requested_jobs(units, since)
+    planned = [Job(verb, name) for name in moved for verb in ("stop", "start")]
+    require(jobs == planned, f"the planner moves {moved}, but systemd's jobs are {jobs}")
 
 
 def check_backup(output: str) -> None:
