@@ -15,6 +15,13 @@ import Testing
         return nemesis.schedule(members: members, length: 500 * failover, seed: 7).steps
     }
 
+    private static func choice(_ kind: FaultKind, when condition: FaultCondition) -> Nemesis.Choice
+    {
+        var choice = Nemesis.Choice(kind, weight: 8)
+        choice.condition = condition
+        return choice
+    }
+
     @Test(arguments: [Self.second, 20 * Self.second])
     func `its times are multiples of the failover`(failover: Int64) {
         let steps = self.steps(failover: failover)
@@ -39,7 +46,8 @@ import Testing
         let kinds: [FaultKind] = [.kill, .stop, .restart, .failedSync]
         let steps = self.steps {
             $0.choices += kinds.map { Nemesis.Choice($0, weight: 2) }
-            ($0.endsOneAtATime, $0.logText) = (true, "granted vote")
+            $0.choices.append(Self.choice(.kill, when: .log(text: "granted vote")))
+            $0.endsOneAtATime = true
         }.filter { kinds.contains($0.fault.kind) }
         #expect(steps.count > 30 && steps.allSatisfy { $0.condition == nil })
         #expect(Set(steps.map(\.fault.targets)) == [[.leader], [.any]])
@@ -62,7 +70,7 @@ import Testing
         let steps = self.steps {
             $0.choices += kinds.map { Nemesis.Choice($0, weight: 2) }
             $0.crashPoints = [nil, .anySync, .anyFunction]
-            ($0.reorders, $0.strobesClocks, $0.cutsOffClients) = (true, true, true)
+            ($0.network, $0.strobesClocks, $0.cutsOffClients) = (.slow, true, true)
         }
         #expect(steps.count { $0.fault.process?.point != nil } > 30)
         for fault in steps.map(\.fault) { #expect(try Fault(parsing: "\(fault)") == fault) }
@@ -84,13 +92,14 @@ import Testing
     }
 
     @Test func `partitions go on while messages are reordered`() {
-        let steps = self.steps { $0.reorders = true }
+        let steps = self.steps { $0.network = .reordered }
         #expect(steps[0].fault.link?.effect.reorders == true && steps[0].end == 498 * Self.second)
         #expect(steps.contains { $0.fault.kind == .isolate })
     }
 
     @Test func `it aims at the writer of a log line`() {
-        let aimed = self.steps { $0.logText = "granted vote" }.filter { $0.condition != nil }
+        let aimed = self.steps { $0.choices.append(Self.choice(.kill, when: .log(text: "vote"))) }
+            .filter { $0.condition != nil }
         #expect(aimed.count > 100 && aimed.allSatisfy { $0.fault.targets == [.trigger] })
     }
 
@@ -99,13 +108,71 @@ import Testing
         #expect(last.allSatisfy { $0.fault == .pause(.leader) && $0.duration == 2 * Self.second })
     }
 
-    @Test func `it isolates a leader and heals the link while one thread is held`() {
-        let steps = self.steps { $0.heldPoint = .anyFunction }
+    @Test func `it isolates and heals the member whose thread is held`() {
+        let steps = self.steps { $0.pattern = .heldThread(.anyFunction) }
         let holds = steps.filter { $0.fault.crashPoint == .anyFunction }
-        let cuts = steps.filter { $0.fault == .isolate(.leader) }
+        let cuts = steps.filter { $0.fault.kind == .isolate }
         #expect(holds.count > 100 && steps.count == 2 * holds.count)
         #expect(zip(holds, cuts).allSatisfy { $0.at < $1.at && $1.end ?? .max < $0.end ?? 0 })
         #expect(holds.allSatisfy { $0.fault.threadDelay?.latency == $0.duration })
+        let members = holds.flatMap(\.fault.namedMembers)
+        #expect(members == cuts.flatMap(\.fault.namedMembers) && Set(members).count == 5)
+    }
+
+    @Test func `the leader is still down when the others follow, and returns before or after them`()
+    {
+        let steps = self.steps { $0.pattern = .staggeredOutage(.kill) }
+        let pairs = zip(steps, steps.dropFirst()).filter { $0.0.fault.targets == [.leader] }
+        #expect(pairs.count > 50 && pairs.allSatisfy { $0.1.fault.targets == [.all] })
+        #expect(pairs.allSatisfy { $0.at + 2 * Self.second == $1.at && $1.at < $0.end ?? 0 })
+        #expect(Set(pairs.map { $0.end ?? 0 < $1.end ?? 0 }).count == 2)
+    }
+
+    @Test func `members change only under a fault, and with time between the changes`() {
+        let steps = self.steps {
+            $0.choices.append(Nemesis.Choice(.replace, weight: 8))
+            $0.choices[$0.choices.count - 1].isDuringFaults = true
+        }
+        let changes = steps.filter { $0.fault.kind == .replace }
+        #expect(changes.count > 20 && changes.allSatisfy { $0.isDuringFaults == true })
+        for time in changes.map(\.at) {
+            #expect(steps.contains { $0.at < time && time < $0.end ?? 0 })
+        }
+        #expect(zip(changes, changes.dropFirst()).allSatisfy { $1.at - $0.at >= 8 * Self.second })
+    }
+
+    @Test func `a member can lose power while its disk is slow`() {
+        let steps = self.steps {
+            $0.choices = [
+                Nemesis.Choice(.slowDisk, weight: 1), Nemesis.Choice(.powerLoss, weight: 1),
+            ]
+        }
+        let pairs = zip(steps, steps.dropFirst()).filter { $1.at < $0.end ?? 0 }
+        #expect(pairs.contains { $0.fault.kind == .slowDisk && $1.fault.targets == [.all] })
+    }
+
+    @Test func `it can force a snapshot, and wait for it with a few faults`() {
+        let steps = self.steps {
+            $0.choices = [Self.choice(.kill, when: .activity(.sendingSnapshot))]
+            ($0.opening, $0.stepsMax) = (.snapshot, 3)
+        }
+        let faults = steps.map { "\($0.fault)" }
+        #expect(
+            faults == ["isolate @any --until snapshot"] + repeatElement("kill @trigger", count: 3)
+        )
+    }
+
+    @Test func `a defragmentation follows each fault on its copy`() {
+        let steps = self.steps {
+            $0.choices = [Nemesis.Choice(.slowDisk, weight: 1)]
+            $0.diskFile = Nemesis.defragmentationCopy
+        }
+        let (faults, triggers) = (
+            steps.filter { "\($0.fault)".contains("db.tmp") },
+            steps.filter { $0.fault.kind == .defrag }
+        )
+        #expect(triggers.count > 100)
+        #expect(zip(faults, triggers).allSatisfy { $0.fault.targets == $1.fault.targets })
     }
 
     @Test(arguments: [false, true])

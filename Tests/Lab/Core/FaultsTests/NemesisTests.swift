@@ -102,6 +102,20 @@ import Testing
         #expect(steps.map(\.at) == [0, Self.second, 2 * Self.second])
     }
 
+    @Test func `a sequence takes its allowed choices in turn, with a pause between them`() {
+        var nemesis = Nemesis(
+            choices: [.kill, .isolate, .add, .remove].map { Nemesis.Choice($0, weight: 1) },
+            duration: Self.second...Self.second
+        )
+        (nemesis.pause, nemesis.stepsMax, nemesis.takesChoicesInTurn) = (Self.second, 3, true)
+        let steps = nemesis.schedule(members: Self.members, length: 0, seed: 1) { fault, _ in
+            fault.kind != .add
+        }.steps
+        #expect(steps.map(\.fault.kind) == [.kill, .isolate, .kill])
+        #expect(steps.map(\.at) == [Self.second, 3 * Self.second, 5 * Self.second])
+        #expect(steps.allSatisfy { !$0.isOptional })
+    }
+
     @Test func `a fault that would outlast all time ends with it`() {
         let fault = ScheduledFault(at: Int64.max - 5, fault: .ring, duration: 9)
         #expect(fault.end == Int64.max)

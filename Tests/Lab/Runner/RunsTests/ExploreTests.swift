@@ -25,6 +25,9 @@ import Testing
             schedules.insert(experiment.steps)
         }
         #expect(schedules.count > 10)
+        #expect(schedules.joined().contains { $0.fault.crashPoint?.group != nil })
+        #expect(schedules.joined().contains { $0.condition != nil })
+        #expect(schedules.joined().contains { !$0.isOptional && $0.fault.operation != nil })
     }
 
     @Test(arguments: [

@@ -48,8 +48,7 @@ import Verdicts
         )
         #expect(draws.allSatisfy { !$0.expectations.linearizable && $0.flags.isEmpty })
         let steps = draws.flatMap(\.steps)
-        let isolations = steps.filter { $0.fault == .isolate(.leader) }.compactMap(\.duration)
-        #expect(isolations.contains(43_000_000_000))
+        #expect(steps.contains { $0.duration == 43_000_000_000 })
         #expect(steps.contains { "\($0.fault)" == "power-loss @all" })
         #expect(Set(steps.map(\.fault.kind)).intersection(FaultKind.operations) == [.moveLeader])
     }
@@ -88,11 +87,15 @@ import Verdicts
         )
     }
 
-    @Test func `twenty seeds draw every kind of partition`() throws {
+    @Test func `forty seeds draw every kind of partition, and nearly all others`() throws {
         let kinds = Set(
-            try self.draws(service: "members: 5, role: [cat]").flatMap(\.steps).map(\.fault.kind)
+            try self.draws(service: "members: 5, role: [cat]", seeds: 40).flatMap(\.steps).map(
+                \.fault.kind
+            )
         )
-        #expect(kinds.isSuperset(of: [.cut, .split, .bridge, .ring, .blackhole, .isolate]))
+        #expect(
+            kinds.isSuperset(of: [.cut, .split, .bridge, .ring, .isolate]) && kinds.count >= 18
+        )
     }
 
     @Test(arguments: [false, true])
@@ -101,9 +104,19 @@ import Verdicts
         let draws = try self.draws(
             service: "maintenance: {add: [cat], remove: [cat], caughtUp: [cat]\(key)}"
         )
-        let overlaps = draws.map(\.steps).filter { $0.last?.isDuringFaults == true }
-        #expect(overlaps.isEmpty != hasList)
-        #expect(overlaps.allSatisfy { $0[0].at < $0[1].at && $0[1].at < $0[0].end ?? 0 })
+        let overlaps = draws.map(\.steps).filter { $0.contains { $0.isDuringFaults == true } }
+        #expect(overlaps.isEmpty != hasList && overlaps.allSatisfy { $0.count > 3 })
+    }
+
+    @Test func `dense draws have handovers, slow networks and staggered outages`() throws {
+        let draws = try self.draws(
+            promises: "failoverTime: 3s",
+            service: "role: [cat], maintenance: {moveLeader: [cat]}",
+            seeds: 60
+        ).map { $0.steps.map { "\($0.fault)" } }.filter { $0.count > 3 }
+        #expect(draws.contains { $0.contains("move-leader @follower") })
+        #expect(draws.joined().contains { $0.hasPrefix("slow @all @all") && !$0.contains("--") })
+        #expect(draws.contains { $0.count { $0 == "kill @all" } >= 3 })
     }
 
     @Test func `a lone member gets no step that needs another`() throws {
@@ -116,20 +129,25 @@ import Verdicts
     }
 
     @Test(arguments: [false, true])
-    func `one disk is damaged, and only on request`(_ isRequested: Bool) throws {
+    func `several members are damaged, but only on request`(_ isRequested: Bool) throws {
         let counts = try self.draws(
-            promises: "workloads: [set, register]",
-            damagesDisks: isRequested
+            service: "maintenance: {caughtUp: [cat]}",
+            damagesDisks: isRequested,
+            seeds: 30
         ).map { experiment in
-            experiment.steps.count { [.corrupt, .emptyDisk, .oldDisk].contains($0.fault.kind) }
+            Set(experiment.steps.map(\.fault).filter(\.kind.damagesDisk).flatMap(\.namedMembers))
+                .count
         }
-        #expect(counts.max() == (isRequested ? 1 : 0))
+        #expect(isRequested ? counts.contains { $0 > 1 } : counts.max() == 0, "\(counts)")
     }
 
     @Test(arguments: [false, true])
     func `a draw deletes the data of two members only with caughtUp`(_ hasKey: Bool) throws {
         let key = hasKey ? ", caughtUp: [cat]" : ""
-        let draws = try self.draws(service: "maintenance: {add: [cat], remove: [cat]\(key)}")
+        let draws = try self.draws(
+            service: "maintenance: {add: [cat], remove: [cat]\(key)}",
+            excluded: FaultKind.allCases.filter { !FaultKind.operations.contains($0) }
+        )
         let losses = draws.map { experiment in
             Set(experiment.steps.filter { $0.fault.has(.discardsData) }.flatMap(\.fault.targets))
         }

@@ -9,6 +9,8 @@
 ///
 /// A dense nemesis, which has a `failover`, also hits several members with one fault, and overlaps
 /// process faults on different members. All its steps are optional.
+///
+/// This is the only generator of schedules. A search draws its settings, some of which no file can give.
 public struct Nemesis: Codable, Hashable, Sendable {
     public struct Choice: Codable, Hashable, Sendable {
         public var kind: FaultKind
@@ -16,6 +18,10 @@ public struct Nemesis: Codable, Hashable, Sendable {
         public var weight: Int
         /// How long it lasts, in nanoseconds, where that differs from the nemesis's range.
         public var duration: ClosedRange<Int64>?
+        /// If set, its steps wait for this, and hit the member that meets it.
+        package var condition: FaultCondition?
+        /// True for an operation of a dense nemesis that starts only under a fault, and waits for no member.
+        package var isDuringFaults: Bool?
 
         public init(_ kind: FaultKind, weight: Int, duration: ClosedRange<Int64>? = nil) {
             self.kind = kind
@@ -23,6 +29,32 @@ public struct Nemesis: Codable, Hashable, Sendable {
             self.duration = duration
         }
     }
+
+    /// A step before the drawn ones.
+    package enum Opening: Codable, Hashable, Sendable {
+        /// A short delay at any function, which shows whether the program allows that.
+        case functionTrial
+        /// An isolation that ends when the member needs a snapshot.
+        case snapshot
+    }
+
+    /// A fault of all links between the members, under which a dense nemesis draws its other faults.
+    package enum Network: Codable, Hashable, Sendable {
+        case reordered
+        /// A round trip takes about as long as an election may, so that answers come in later terms.
+        case slow
+    }
+
+    /// A few faults that a dense nemesis repeats, in place of its choices.
+    package enum Pattern: Codable, Hashable, Sendable {
+        /// A member is isolated and healed while one of its threads is held at this point.
+        case heldThread(CrashPoint)
+        /// Faults of this kind take down the leader and later the others, and end at about the same time.
+        case staggeredOutage(FaultKind)
+    }
+
+    /// The files that only a defragmentation of etcd writes.
+    package static let defragmentationCopy = "db.tmp*"
 
     /// What it draws from; the order matters to the drawn schedule.
     public var choices: [Choice]
@@ -50,20 +82,31 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var service: PlannedService?
     /// The time of a failover in nanoseconds, of which its times are multiples; nil unless it is dense.
     public private(set) var failover: Int64?
-    /// Whether messages between the members are reordered for the whole schedule, if it is dense.
-    package var reorders = false
-    /// A text of the members' logs, whose writer about half of the faults wait for and hit.
-    package var logText: String?
+    package var network: Network?
     /// Whether it ends by deposing the leader once for each member, if it is dense.
     package var rotatesLeader = false
     /// Whether half of its clock jumps are strobes.
     package var strobesClocks = false
-    /// If set, a dense nemesis only holds a thread of the leader at this point, and isolates the leader.
-    package var heldPoint: CrashPoint?
     /// Whether a dense nemesis ends only one process at a time, for a system that keeps its data in memory.
     package var endsOneAtATime = false
     /// Whether a dense nemesis sometimes cuts off all clients, so that its faults also hit idle members.
     package var cutsOffClients = false
+    package var opening: Opening?
+    package var pattern: Pattern?
+    /// The pattern of the files to which its disk faults are limited.
+    package var diskFile: String?
+    /// The time of its first step in nanoseconds; nil for one interval.
+    package var start: Int64?
+    /// The most steps that it draws from its choices; outside a sequence, they are then optional.
+    package var stepsMax: Int?
+    /// Whether it tries its choices in their order, so that a few steps have each of them.
+    package var takesChoicesInTurn = false
+    /// If set, it draws a sequence of any length, with so many nanoseconds between two steps.
+    package var pause: Int64?
+    /// Whether a sequence may end with a start of all members, which tests their files.
+    package var endsWithStart = false
+    /// In a sequence, a fault of this length on `@holder` lasts until the lease has expired instead.
+    package var leaseLength: Int64?
 
     public init(
         choices: [Choice],
@@ -99,8 +142,19 @@ public struct Nemesis: Codable, Hashable, Sendable {
 
     /// Draws what happens to these members in a run of that length, in nanoseconds.
     public func schedule(members: [String], length: Int64, seed: UInt64) -> FaultSchedule {
+        self.schedule(members: members, length: length, seed: seed) { _, _ in true }
+    }
+
+    /// The same, with only the faults that are allowed after the earlier ones.
+    package func schedule(
+        members: [String],
+        length: Int64,
+        seed: UInt64,
+        allowing allows: @escaping (Fault, _ earlier: [Fault]) -> Bool
+    ) -> FaultSchedule {
         var drawing = NemesisDrawing(nemesis: self, members: members, seed: seed)
-        return FaultSchedule(drawing.steps(length: length))
+        drawing.allows = allows
+        return FaultSchedule(drawing.steps(length: length).filter { allows($0.fault, []) })
     }
 
     /// An operation that makes a kind possible on these members, such as `backup` for `restore`.

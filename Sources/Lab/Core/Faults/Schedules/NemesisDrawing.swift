@@ -7,20 +7,31 @@ struct NemesisDrawing {
         var fault: Fault
     }
 
+    /// The members may allow none of a sequence's choices.
+    private static let sequenceDrawsMax = 40
+
     let nemesis: Nemesis
-    private var roster: PlannedRoster
+    /// Whether a fault may follow those that were drawn before it.
+    var allows: (Fault, [Fault]) -> Bool = { _, _ in true }
+    private(set) var roster: PlannedRoster
     /// The part of the roster that operations change.
     private var operated: PlannedRoster
     /// Whether an operation or a crash point was generated, after which times are only estimates.
     private var mayBeLate = false
     var random: SeededRandom
     private var active: [Active] = []
+    /// The faults that its choices have given so far.
+    private(set) var drawn: [Fault] = []
+    /// The number of choices that it has tried in turn.
+    private var turn = 0
     /// The member that the previous fault named.
     private var lastMember: String?
     /// The time by which the member whose process ended last should have its data again.
     private var recoveredAt: Int64 = 0
     /// The end of the last spell without load.
     private var loadedSince: Int64 = 0
+    /// The time by which the last operation during faults should have finished.
+    private var changedAt: Int64 = 0
 
     init(nemesis: Nemesis, members: [String], seed: UInt64) {
         self.nemesis = nemesis
@@ -31,19 +42,22 @@ struct NemesisDrawing {
     }
 
     mutating func steps(length: Int64) -> [ScheduledFault] {
-        if let point = self.nemesis.heldPoint, let failover = self.nemesis.failover {
-            return Self.holds(at: point, failover: failover, until: length - self.nemesis.quiet)
+        if let pause = self.nemesis.pause { return self.sequence(pause: pause) }
+        let (opening, end) = (self.opening(), length - self.nemesis.quiet)
+        if let steps = self.repeatedPattern(until: end) { return opening + steps }
+        self.active = opening.compactMap { step in
+            step.end.map { Active(end: $0, fault: step.fault) }
         }
-        let closing = self.rotation(until: length - self.nemesis.quiet)
-        let last = closing.first?.at ?? length - self.nemesis.quiet
-        var steps = self.reordering(until: last) + closing
-        var now = self.draw(from: self.nemesis.interval)
-        while now < last {
+        let closing = self.rotation(until: end)
+        let last = closing.first?.at ?? end
+        var steps = opening + self.networkFault(until: last) + closing
+        var now = self.nemesis.start ?? self.draw(from: self.nemesis.interval)
+        while now < last, !self.isComplete {
             self.active.removeAll { $0.end <= now }
             if let step = self.spellWithoutLoad(at: now, last: last)
                 ?? self.step(at: now, last: last)
             {
-                steps += [step] + self.trigger(for: step, last: last)
+                steps += [step] + self.triggers(for: step).filter { $0.at < last }
             }
             // An interval of no time would try every nanosecond.
             now += max(1_000_000, self.draw(from: self.nemesis.interval))
@@ -51,71 +65,40 @@ struct NemesisDrawing {
         return steps
     }
 
-    /// A thread of the leader is held for longer than the isolation that follows.
-    ///
-    /// Each step finds the leader by itself, so a hold that stops the heartbeats gets the successor isolated.
-    private static func holds(
-        at point: CrashPoint,
-        failover: Int64,
-        until last: Int64
-    ) -> [ScheduledFault] {
-        // The lab usually needs this long to find a function and hold its thread.
-        let lead: Int64 = 700_000_000
-        let hold = lead + 3 * failover
-        return stride(from: failover, through: last - hold, by: Int(hold + failover)).flatMap {
-            [
-                ScheduledFault(
-                    at: $0,
-                    fault: .delay(.leader, by: hold, at: point),
-                    duration: hold,
-                    isOptional: true
-                ),
-                ScheduledFault(
-                    at: $0 + lead,
-                    fault: .isolate(.leader),
-                    duration: 2 * failover,
-                    isOptional: true
-                ),
-            ]
+    private var isComplete: Bool { self.drawn.count >= self.nemesis.stepsMax ?? .max }
+
+    /// Steps that follow each other; none is optional, since each waits for a healthy cluster.
+    private mutating func sequence(pause: Int64) -> [ScheduledFault] {
+        var steps: [ScheduledFault] = []
+        for _ in 0..<Self.sequenceDrawsMax where !self.isComplete {
+            self.active = []
+            if let step = self.step(at: 0, last: .max) { steps.append(step) }
         }
+        steps += self.lastStart()
+        var time = self.nemesis.start ?? pause
+        for (index, step) in steps.enumerated() {
+            if let length = self.nemesis.leaseLength, step.duration == length,
+                step.fault.targets.contains(.holder)
+            {
+                steps[index].duration = ScheduledFault.leaseTimeMin
+                steps[index].outlastsLease = true
+            }
+            (steps[index].at, steps[index].isOptional) = (time, false)
+            time += (steps[index].duration ?? 0) + pause
+        }
+        return steps
     }
 
     /// Without writes the members' logs stay equal, so that each of them can win an election.
     private mutating func spellWithoutLoad(at now: Int64, last: Int64) -> ScheduledFault? {
-        let fault = Fault.cut(.all, .clients, oneWay: false)
+        let fault = Fault.cutOfClients
         guard self.nemesis.cutsOffClients, let failover = self.nemesis.failover,
             now >= self.loadedSince + 6 * failover, now + 4 * failover <= last,
-            self.hasRoom(for: fault)
+            self.hasRoom(for: fault), self.allows(fault, [])
         else { return nil }
         self.loadedSince = now + 4 * failover
         self.active.append(Active(end: self.loadedSince, fault: fault))
         return ScheduledFault(at: now, fault: fault, duration: 4 * failover, isOptional: true)
-    }
-
-    private mutating func reordering(until last: Int64) -> [ScheduledFault] {
-        guard self.nemesis.reorders, let failover = self.nemesis.failover, last > 0 else {
-            return []
-        }
-        let fault = Fault.reorder(
-            upTo: self.random.timeOnLogScale(in: failover / 2...failover * 3),
-            duplicates: self.random.chance(0.5)
-        )
-        return [ScheduledFault(at: 0, fault: fault, duration: last, isOptional: true)]
-    }
-
-    /// Pauses of the leader, after which clients may see the state of each member; at most half of the time.
-    private func rotation(until last: Int64) -> [ScheduledFault] {
-        guard self.nemesis.rotatesLeader, let failover = self.nemesis.failover else { return [] }
-        let turn = 3 * failover / 1_000_000 * 1_000_000
-        let count = min(Int64(self.roster.members.count), max(0, last) / 2 / max(1, turn))
-        return (0..<count).map {
-            ScheduledFault(
-                at: last - (count - $0) * turn,
-                fault: .pause(.leader),
-                duration: turn / 3_000_000 * 2_000_000,
-                isOptional: true
-            )
-        }
     }
 
     /// The states after some draws of a kind; empty if the members do not allow it.
@@ -132,20 +115,7 @@ struct NemesisDrawing {
     private mutating func apply(_ fault: Fault) {
         self.roster.apply(fault)
         self.operated.apply(fault)
-    }
-
-    /// The compaction without which a fault would not reach its crash point.
-    private func trigger(for step: ScheduledFault, last: Int64) -> [ScheduledFault] {
-        // Reading a program's function table and attaching to it takes a while on a busy machine.
-        let time = step.at + 1_000_000_000
-        guard step.fault.crashPoint == .group(.compaction), time < last else { return [] }
-        return [
-            ScheduledFault(
-                at: time,
-                fault: Fault(.compact, .compact(revision: nil)),
-                isOptional: true
-            )
-        ]
+        self.drawn.append(fault)
     }
 
     /// The fault on one of the nemesis's targets; nil if it suits none.
@@ -178,31 +148,29 @@ struct NemesisDrawing {
     private mutating func step(at now: Int64, last: Int64) -> ScheduledFault? {
         guard let choice = self.choice() else { return nil }
         let duration = self.duration(of: choice)
-        guard var fault = self.fault(choice.kind).flatMap({ self.aimed($0) }) else { return nil }
-        let goesAlone = self.isDense && self.nemesis.endsOneAtATime && fault.endsProcesses
+        guard let plain = self.fault(choice.kind) else { return nil }
+        if let condition = choice.condition {
+            return self.step(plain.aimed(at: [.trigger]), when: condition, at: now, for: duration)
+        }
+        guard var fault = self.aimed(plain) else { return nil }
+        if let file = self.nemesis.diskFile { fault = fault.limited(to: file) }
+        let goesAlone = self.goesAlone(fault)
         if goesAlone {
             guard now >= self.recoveredAt else { return nil }
             // In a run, a fault on a role waits for a late one on any member.
             if !fault.needsLeader { fault = fault.aimed(at: [.any]) }
-        }
-        let mayHitOthers = fault.canHitGroups && !goesAlone
-        if let text = self.nemesis.logText, mayHitOthers, self.random.chance(0.5) {
-            var step = ScheduledFault(
-                at: now,
-                fault: fault.aimed(at: [.trigger]),
-                duration: fault.isInstant ? nil : duration,
-                isOptional: true
-            )
-            step.condition = .log(text: text)
-            return step
-        }
-        if self.isDense, mayHitOthers, self.random.chance(0.2) {
+        } else if self.isDense, fault.canHitGroups, self.random.chance(0.2) {
             fault = fault.aimed(at: self.group())
         }
-        guard self.hasRoom(for: fault) else { return nil }
-        if goesAlone, let failover = self.nemesis.failover {
-            self.recoveredAt = now + (fault.isInstant ? 0 : duration) + 2 * failover
+        guard self.hasRoom(for: fault), self.allows(fault, self.drawn) else { return nil }
+        let failover = self.nemesis.failover ?? 0
+        if choice.isDuringFaults == true {
+            // The lab's checks before an operation take some time.
+            guard now >= self.changedAt, self.active.contains(where: { $0.end > now + failover })
+            else { return nil }
+            self.changedAt = now + 8 * failover
         }
+        if goesAlone { self.recoveredAt = now + (fault.isInstant ? 0 : duration) + 2 * failover }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
         self.mayBeLate =
             self.mayBeLate || fault.runsToCompletion || fault.has(.fillsQuota)
@@ -213,7 +181,9 @@ struct NemesisDrawing {
             at: now,
             fault: fault,
             isOptional: fault.needsLeader || self.mayBeLate || self.isDense
+                || self.nemesis.stepsMax != nil
         )
+        step.isDuringFaults = choice.isDuringFaults
         guard !fault.isInstant else { return step }
         let end = min(now + duration, last)
         self.active.append(Active(end: end, fault: fault))
@@ -221,7 +191,30 @@ struct NemesisDrawing {
         return step
     }
 
+    /// Its time is unknown, so it takes no room from other faults.
+    private mutating func step(
+        _ fault: Fault,
+        when condition: FaultCondition,
+        at now: Int64,
+        for duration: Int64
+    ) -> ScheduledFault? {
+        guard !self.goesAlone(fault), self.allows(fault, self.drawn) else { return nil }
+        self.apply(fault)
+        var step = ScheduledFault(
+            at: now,
+            fault: fault,
+            duration: fault.isInstant ? nil : duration,
+            isOptional: true
+        )
+        step.condition = condition
+        return step
+    }
+
     private var isDense: Bool { self.nemesis.failover != nil }
+
+    private func goesAlone(_ fault: Fault) -> Bool {
+        self.isDense && self.nemesis.endsOneAtATime && fault.endsProcesses
+    }
 
     private func hasRoom(for fault: Fault) -> Bool {
         self.active.count < self.nemesis.overlap
@@ -229,8 +222,9 @@ struct NemesisDrawing {
             && (!(fault.isInstant && fault.link != nil) || self.active.isEmpty)
     }
 
+    /// The order matters: a member may lose power while its disk is slow, but not the other way round.
     private func isHindered(_ fault: Fault, by other: Fault) -> Bool {
-        guard !self.isDense else { return fault.mayCollide(with: other) }
+        guard !self.isDense || fault.mayCollide(with: other) else { return false }
         return fault.rules.conflicts(with: other.rules)
             || other.has(.excludesLaterFaults) && fault.conflicts(with: other)
     }
@@ -256,6 +250,10 @@ struct NemesisDrawing {
     private mutating func choice() -> Nemesis.Choice? {
         let total = self.nemesis.choices.reduce(0) { $0 + $1.weight }
         guard total > 0 else { return nil }
+        if self.nemesis.takesChoicesInTurn {
+            defer { self.turn += 1 }
+            return self.nemesis.choices[self.turn % self.nemesis.choices.count]
+        }
         var rest = self.random.below(total)
         for choice in self.nemesis.choices {
             if rest < choice.weight { return choice }
@@ -265,14 +263,14 @@ struct NemesisDrawing {
     }
 
     /// Whole milliseconds where the range has any, because people read the schedule.
-    private mutating func draw(from range: ClosedRange<Int64>) -> Int64 {
+    mutating func draw(from range: ClosedRange<Int64>) -> Int64 {
         let width = Int(range.upperBound - range.lowerBound)
         let drawn = range.lowerBound + Int64(self.random.below(width + 1))
         return max(range.lowerBound, drawn - drawn % 1_000_000)
     }
 
     /// Nil for a fault that this many members do not allow.
-    private mutating func fault(_ kind: FaultKind) -> Fault? {
+    mutating func fault(_ kind: FaultKind) -> Fault? {
         let roster = FaultKind.operations.contains(kind) ? self.operated : self.roster
         var shuffled = self.shuffledMembers().filter(roster.members.contains)
         var aimsAtLeader = self.random.chance(0.5) && self.nemesis.avoidsLeader != true
@@ -310,12 +308,14 @@ struct NemesisDrawing {
 }
 
 extension Fault {
-    fileprivate var endsProcesses: Bool {
+    static let cutOfClients = Fault.cut(.all, .clients, oneWay: false)
+
+    package var endsProcesses: Bool {
         self.rules.mayEndProcesses || self.process != nil && !self.has(.freezes)
     }
 
     /// Whether it makes as much sense on any members, and on several at once, as on its own.
-    fileprivate var canHitGroups: Bool {
+    package var canHitGroups: Bool {
         if case .around = self.link?.topology { return true }
         return self.mechanism == .process || self.has(.cutsPower) || self.has(.shiftsClocks)
     }

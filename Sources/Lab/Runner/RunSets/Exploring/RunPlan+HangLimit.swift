@@ -1,6 +1,7 @@
 import ClusterModel
 import Clusters
 import Experiments
+import Faults
 import Platform
 
 extension RunPlan.Options {
@@ -9,8 +10,10 @@ extension RunPlan.Options {
         let experiment = try self.experiment()
         let file = experiment.clusterFile
         let step = try ClusterSpec.load(file).serviceStepTimeMax
+        let operations = experiment.steps.count { $0.isDuringFaults == true }
         // The start counts as one more step.
-        var limit = Duration.seconds(300) + step * (SwarmDrawing.serviceStepsMax + 1)
+        var limit =
+            Duration.seconds(300) + step * (max(operations, SwarmDrawing.serviceStepsMax) + 1)
         limit += .nanoseconds(experiment.duration)
         for program in experiment.programs {
             limit += program.service.readiness.timeout + .nanoseconds(program.wait ?? 0)

@@ -1,8 +1,7 @@
-import Faults
+package import Faults
 import Histories
 import LabEvents
 package import Timelines
-import Verdicts
 
 /// What a search has learnt about its system from the runs so far.
 package struct SearchMemory: Sendable {
@@ -18,7 +17,8 @@ package struct SearchMemory: Sendable {
     /// The times without a leader that an election ended, in nanoseconds.
     private var elections: [Int64] = []
     private var logLines = LogLineCounts()
-    private var hasDigests = false
+    /// Whether a run had a digest above position 0.
+    package private(set) var hasDigests = false
     /// Whether a thread was held at a function, which needs a compiled program with symbols.
     private(set) var hasFunctions = false
     private var runs = 0
@@ -27,11 +27,11 @@ package struct SearchMemory: Sendable {
 
     /// Learns from a run, with the lines of its members' logs and their times on the run's clock.
     package mutating func learn(from course: RunCourse, logs: [(time: Int64, text: String)]) {
-        let times = TimeSamples(of: course).elections.filter(\.isWhole).compactMap(\.bounds.most)
-        // A lab that asks for roles through the clients sees no leader while they are cut off.
-        if !course.faults.contains(where: { $0.fault == .cut(.all, .clients, oneWay: false) }) {
-            self.elections = Array((self.elections + times).suffix(Self.electionsMax))
+        let elections = course.elections.filter {
+            $0.isClosed && !$0.isSameTerm && Self.showsFailover($0.time, among: course.faults)
         }
+        let times = elections.compactMap(\.bounds.most)
+        self.elections = Array((self.elections + times).suffix(Self.electionsMax))
         self.hasDigests =
             self.hasDigests
             || course.history.events(of: StateDigest.self).contains(where: \.event.coversEntries)
@@ -44,7 +44,8 @@ package struct SearchMemory: Sendable {
             let end = phases.first(where: { $0.event == .recovery })?.time, start < end
         else { return }
         let aftermath = 2 * (self.failover ?? 1_000_000_000)
-        let faults = course.faults.filter { $0.fault.link?.effect.reorders != true }
+        // A fault of the whole network lasts for most of its run.
+        let faults = course.faults.filter { $0.fault.targets != [.all, .all] }
         self.logLines.count(
             logs,
             during: start..<end,
@@ -54,8 +55,15 @@ package struct SearchMemory: Sendable {
         )
     }
 
-    /// Whether runs have ended, and none had a digest above position 0.
-    package var lacksDigests: Bool { self.runs > 0 && !self.hasDigests }
+    /// Whether a time without a leader met one fault on the leader, and no other.
+    ///
+    /// Further faults prolong an election. Counting those would prolong the faults of the next run in turn.
+    package static func showsFailover(_ time: Range<Int64>, among faults: [FaultRecord]) -> Bool {
+        let active = faults.filter {
+            $0.requestedStart < time.upperBound && time.lowerBound < $0.end ?? .max
+        }
+        return active.map(\.fault.targets) == [[.leader]]
+    }
 
     /// Whether a run should try to hold a thread at a function, to see if that works.
     var looksForFunctions: Bool { !self.hasFunctions && self.runs < Self.runsForFunctions }

@@ -7,7 +7,6 @@ import Platform
 
 /// Runs with a fault about once in each failover, for the bugs that need several in quick succession.
 extension SwarmDrawing {
-    private static let second = 1_000 * Self.millisecond
     /// The kinds that depose a leader, of which a dense run has at least one.
     private static let deposingKinds: [FaultKind] = [.isolate, .isolate, .kill, .pause]
 
@@ -17,20 +16,13 @@ extension SwarmDrawing {
     func failover(of cluster: ResolvedCluster) -> Int64 {
         let longest = cluster.failoverTime.nanoseconds
         let time = min(longest, self.memory.failover ?? longest / 3)
-        // The lab needs some hundred milliseconds to inject and probe a fault.
-        return max(500, time / Self.millisecond) * Self.millisecond
+        return max(Self.failoverMin, time / Self.millisecond * Self.millisecond)
     }
 
     /// The manual tells users to exclude power losses if their system keeps its data in memory.
     private var mayLackFiles: Bool { self.excludedKinds.flatMap(\.traits).contains(.cutsPower) }
 
-    /// True for one seed of five.
-    private var hasSpellsWithoutLoad: Bool {
-        var random = SeededRandom(seed: self.seed ^ "spells".stableHash)
-        return random.chance(0.2)
-    }
-
-    /// The experiment with a dense schedule of these kinds, none of which is an operation.
+    /// The experiment with a dense schedule of these kinds.
     ///
     /// Each run has only some of the further means, because all of them at once find less.
     mutating func dense(
@@ -40,80 +32,90 @@ extension SwarmDrawing {
         on cluster: ResolvedCluster
     ) -> Experiment {
         let failover = self.failover(of: cluster)
-        let capabilities = cluster.capabilities(.planned)
-        let deposing = Self.deposingKinds.filter(possible.contains)
-        let all = (deposing.isEmpty ? [] : [self.one(of: deposing)]) + kinds
-        var nemesis = Nemesis(
-            choices: all.enumerated().map { Nemesis.Choice($1, weight: $0 < 2 ? 3 : 1) }
-        )
+        let hasPeers = cluster.replicas.count > 1
+        var nemesis = Nemesis(choices: self.denseChoices(of: kinds, among: possible))
         nemesis.pace(failover: failover)
-        nemesis.service = cluster.plannedService
-        nemesis.avoidsLeader = cluster.lacks.contains(.leader)
         nemesis.strobesClocks = original.steps.contains(where: \.fault.isStrobe)
-        nemesis.reorders =
-            self.random.chance(0.35) && possible.contains(.slow) && cluster.replicas.count > 1
-            && capabilities.obstacle(to: .reorder(upTo: failover, duplicates: true)) == nil
+        if self.random.chance(0.4), possible.contains(.slow), hasPeers {
+            nemesis.network = .reordered
+        }
         nemesis.rotatesLeader =
-            !cluster.hasEtcdAPI && self.memory.lacksDigests && possible.contains(.pause)
-            && nemesis.avoidsLeader != true && cluster.replicas.count > 1
+            !cluster.hasEtcdAPI && !self.memory.hasDigests && possible.contains(.pause)
+            && !cluster.lacks.contains(.leader) && hasPeers
         nemesis.endsOneAtATime = self.mayLackFiles
-        nemesis.cutsOffClients =
-            self.hasSpellsWithoutLoad && possible.contains(.cut) && cluster.replicas.count > 1
-            && capabilities.obstacle(to: .cut(.all, .clients, oneWay: false)) == nil
-        self.aim(&nemesis, among: possible, on: cluster)
-        var experiment = original
-        experiment.seed = self.seed
-        experiment.isSequential = false
-        experiment.duration = Self.length(ofDenseRunWith: failover)
+        if self.memory.looksForFunctions, possible.contains(.delay) {
+            nemesis.opening = .functionTrial
+        }
+        // A pattern would replace the operations, which only a few seeds have.
+        if !kinds.contains(where: \.changesCluster) {
+            self.aim(&nemesis, among: possible, on: cluster)
+        }
+        let spells = if case .staggeredOutage = nemesis.pattern { 0.7 } else { 0.2 }
+        nemesis.cutsOffClients = self.random.chance(spells) && possible.contains(.cut) && hasPeers
         // The other services may never write, and take no part in a failover.
         let needsWrites =
-            all.contains(where: \.needsWrites) || nemesis.crashPoints != nil
-            || nemesis.heldPoint != nil
+            kinds.contains(where: \.needsWrites) || nemesis.crashPoints != nil
+            || nemesis.pattern != nil
         let members = needsWrites || self.random.chance(0.75) ? cluster.replicas : cluster.members
-        let schedule = nemesis.schedule(
-            members: members.map(\.name),
-            length: experiment.duration,
-            seed: self.random.next()
-        )
-        let looksForFunctions = self.memory.looksForFunctions && possible.contains(.delay)
-        let trial = ScheduledFault(
-            at: 0,
-            fault: .delay(.member(members[0].name), by: 10 * Self.millisecond, at: .anyFunction),
-            duration: Self.second / 2,
-            isOptional: true
-        )
-        // A fault on its process could make the tracer fail.
-        let besideTrial = schedule.steps.filter {
-            $0.at >= trial.end ?? 0 || !$0.fault.mayCollide(with: trial.fault)
-        }
-        experiment.steps = capabilities.possibleSteps(
-            among: looksForFunctions ? [trial] + besideTrial : schedule.steps
-        )
+        var experiment = original
+        experiment.duration = Self.length(ofDenseRunWith: failover)
+        self.schedule(&experiment, by: nemesis, for: members, of: cluster)
         return experiment
     }
 
-    /// Aims the faults of some runs at functions, log lines or file calls.
+    /// A kind that deposes leaders, the run's own kinds, and sometimes handovers.
+    private mutating func denseChoices(
+        of kinds: [FaultKind],
+        among possible: [FaultKind]
+    ) -> [Nemesis.Choice] {
+        // Without files, a member that ends during an operation could have the last copy of a write.
+        let sparesProcesses = self.mayLackFiles && kinds.contains(where: \.changesCluster)
+        let suitable = possible.filter { !sparesProcesses || $0.sample?.endsProcesses != true }
+        let deposing = Self.deposingKinds.filter(suitable.contains)
+        let first = deposing.isEmpty ? [] : [self.one(of: deposing)]
+        let all = first + kinds + (self.random.chance(0.3) ? [.moveLeader] : [])
+        return all.filter(suitable.contains).enumerated().map { index, kind in
+            var choice = Nemesis.Choice(kind, weight: index < 2 ? 3 : 1)
+            if kind.changesCluster { choice.isDuringFaults = true }
+            return choice
+        }
+    }
+
+    /// Aims the faults of some runs at elections, functions, log lines or file calls.
     private mutating func aim(
         _ nemesis: inout Nemesis,
         among possible: [FaultKind],
         on cluster: ResolvedCluster
     ) {
         let texts = self.memory.logTexts
-        let canDepose =
-            possible.contains(.isolate) && nemesis.avoidsLeader != true
-            && cluster.replicas.count > 2
-        if self.random.chance(0.4), self.memory.hasFunctions {
+        let canElect = !cluster.lacks.contains(.leader) && cluster.replicas.count > 2
+        let canDepose = canElect && possible.contains(.isolate)
+        let crashes = [FaultKind.kill, .powerLoss].filter(possible.contains)
+        if self.random.chance(0.12), canElect, !self.mayLackFiles, !crashes.isEmpty {
+            nemesis.pattern = .staggeredOutage(self.one(of: crashes))
+        } else if self.random.chance(0.15), canElect,
+            [FaultKind.slow, .pause].allSatisfy(possible.contains)
+        {
+            // The probes of other link faults could not tell their effect from the latency.
+            nemesis.choices.removeAll { $0.kind.sample?.link != nil }
+            nemesis.choices.append(Nemesis.Choice(.pause, weight: 6))
+            nemesis.network = .slow
+        } else if self.random.chance(0.4), self.memory.hasFunctions {
             if self.random.chance(0.4), canDepose {
-                nemesis.heldPoint = .anyFunction
+                nemesis.pattern = .heldThread(.anyFunction)
             } else {
                 nemesis.choices.append(Nemesis.Choice(.delay, weight: 12))
                 nemesis.crashPoints = [nil, .anyFunction]
             }
         } else if self.random.chance(0.35), !texts.isEmpty {
-            nemesis.logText = self.one(of: texts)
+            let condition = FaultCondition.log(text: self.one(of: texts))
+            for var choice in nemesis.choices where choice.kind.sample?.canHitGroups == true {
+                choice.condition = condition
+                nemesis.choices.append(choice)
+            }
         } else if self.random.chance(0.15), possible.contains(.delay) {
             if self.random.chance(0.3), canDepose {
-                nemesis.heldPoint = .anySync
+                nemesis.pattern = .heldThread(.anySync)
             } else {
                 nemesis.crashPoints = [nil, nil, .anySync, .file(.write, pattern: "*")]
             }
@@ -150,6 +152,11 @@ extension SwarmDrawing {
 }
 
 extension FaultKind {
+    /// Whether it is an operation other than a handover.
+    var changesCluster: Bool {
+        Self.operations.contains(self) && !self.traits.contains(.movesLeader)
+    }
+
     /// Whether it acts only on a member that writes files.
     var needsWrites: Bool { [.disk, .thread].contains(self.sample?.mechanism) }
 }

@@ -6,19 +6,8 @@ import Faults
 import Platform
 import Verdicts
 
-/// The schedules for systems and for the user's own experiments. Those that are not dense have a few long faults.
+/// The nemeses for systems and for the user's own experiments. Those that are not dense have a few long faults.
 extension SwarmDrawing {
-    /// The facts from which the steps of one run are drawn.
-    private struct Subject {
-        let cluster: ResolvedCluster
-        let capabilities: Capabilities
-        /// The time that a failover or a takeover needs, in nanoseconds.
-        let faultLength: Int64
-        /// The instances that faults may hit.
-        let programTargets: [Target]
-        let original: Experiment
-    }
-
     static let serviceStepsMax = 3
     /// The load before, between and after the faults.
     private static let serviceRest = 2_000 * Self.millisecond
@@ -33,8 +22,8 @@ extension SwarmDrawing {
         if let nemesis = original.nemesis {
             return self.drawn(by: nemesis, for: original, on: cluster)
         }
-        let subject = Self.subject(of: original, on: cluster)
-        let possible = subject.capabilities.possibleKinds.filter { kind in
+        let capabilities = cluster.capabilities(.planned, instances: original.instances)
+        let possible = capabilities.possibleKinds.filter { kind in
             guard !self.excludedKinds.contains(kind) else { return false }
             // Many systems rely on their clocks by design, so the user's own faults must include one.
             if kind.traits.contains(.shiftsClocks), !original.shiftsClocks { return false }
@@ -43,79 +32,42 @@ extension SwarmDrawing {
             return [.process, .link, .cpu].contains(kind.sample?.mechanism)
         }
         var experiment = original
-        experiment.seed = self.seed
-        experiment.steps = []
-        guard !possible.isEmpty else { return experiment }
-        let kinds = self.serviceKinds(among: possible)
-        func isOperation(_ kind: FaultKind) -> Bool { FaultKind.operations.contains(kind) }
-        // Programs need the time for their leases, and limits are meant for single faults.
-        if self.isDense, !isOperation(kinds[0]), original.programs.isEmpty, !original.measuresTimes
-        {
-            return self.dense(
-                original,
-                of: kinds.filter { !isOperation($0) },
-                among: possible,
-                on: cluster
-            )
-        }
-        if isOperation(kinds[0]), self.random.chance(0.7),
-            let steps = self.operationDuringFault(among: possible, subject)
-        {
-            experiment.isSequential = false
-            experiment.steps = steps
-            experiment.duration = FaultSchedule(steps).end + Self.serviceRest
+        guard !possible.isEmpty else {
+            experiment.steps = []
             return experiment
         }
-        let all = self.withPrerequisites(kinds, among: possible, on: cluster)
-        // The time of an operation is unknown, and the later steps are drawn for its result.
-        experiment.isSequential =
-            all.contains(where: isOperation) || self.random.chance(0.6)
-        let steps = self.serviceSteps(of: all, subject, overlaps: !experiment.isSequential)
-        if experiment.isSequential {
-            experiment.steps = Self.inSequence(
-                steps.map { Self.outlastingLease($0, subject) },
-                from: Self.serviceRest,
-                pause: Self.serviceRest
-            )
-        } else {
-            experiment.steps = steps.map { step in
-                var moved = step
-                moved.at += Self.serviceRest - steps[0].at
-                moved.isOptional = true
-                return moved
-            }
+        let kinds = self.withPrerequisites(
+            self.serviceKinds(among: possible),
+            among: possible,
+            on: cluster
+        )
+        let overlapping = kinds.filter {
+            capabilities.mayOverlapFaults($0, replicas: cluster.replicas.count)
         }
+        // Programs need the time for their leases, and limits are meant for single faults.
+        if self.isDense, overlapping.first == kinds[0], original.programs.isEmpty,
+            !original.measuresTimes
+        {
+            return self.dense(original, of: overlapping, among: possible, on: cluster)
+        }
+        let length = Self.faultLength(in: original, on: cluster)
+        let nemesis = self.shortNemesis(of: kinds, lasting: length, for: original)
+        // The other services may never write, and a disk fault without effect decides nothing.
+        let needsWrites = kinds.contains(where: \.needsWrites)
+        let members = needsWrites || self.random.chance(0.5) ? cluster.replicas : cluster.members
+        experiment.duration = 10 * length
+        self.schedule(&experiment, by: nemesis, for: members, of: cluster)
         experiment.duration = FaultSchedule(experiment.steps).end + Self.serviceRest
         return experiment
     }
 
-    /// A long fault on the holder outlasts its lease if one of the user's own faults does.
-    private static func outlastingLease(
-        _ step: ScheduledFault,
-        _ subject: Subject
-    ) -> ScheduledFault {
-        guard subject.original.outlastsLeases, step.duration == subject.faultLength,
-            step.fault.targets.contains(.holder)
-        else { return step }
-        var step = step
-        (step.duration, step.outlastsLease) = (ScheduledFault.leaseTimeMin, true)
-        return step
-    }
-
-    private static func subject(of experiment: Experiment, on cluster: ResolvedCluster) -> Subject {
+    /// The time that a failover or a takeover needs, in nanoseconds.
+    private static func faultLength(in experiment: Experiment, on cluster: ResolvedCluster) -> Int64
+    {
         let failover =
             cluster.promises?.faultLength ?? max(cluster.electionTimeout * 5, Duration.seconds(2))
         // Only the user's own faults show how long the leases of a program are.
-        let written = experiment.steps.compactMap(\.duration)
-        let instances = experiment.instances
-        return Subject(
-            cluster: cluster,
-            capabilities: cluster.capabilities(.planned, instances: instances),
-            faultLength: written.reduce(failover.nanoseconds, max),
-            programTargets: experiment.expectations.exclusive || experiment.election != nil
-                ? [.holder] : instances.map(Target.member),
-            original: experiment
-        )
+        return experiment.steps.compactMap(\.duration).reduce(failover.nanoseconds, max)
     }
 
     /// The main kind of a run, and one or two others.
@@ -142,120 +94,42 @@ extension SwarmDrawing {
         return [main, second] + (self.random.chance(0.3) ? [self.one(of: possible)] : [])
     }
 
-    /// A change of the members or of their version, in the first half of a fault; nil if the file allows none.
-    private mutating func operationDuringFault(
-        among possible: [FaultKind],
-        _ subject: Subject
-    ) -> [ScheduledFault]? {
-        let members = subject.cluster.replicas.map(\.name)
-        let victim = Target.member(self.one(of: members))
-        let changes: [FaultKind] =
-            [.add, .upgrade] + (members.count >= 3 ? [.remove, .replace] : [])
-        let operations = changes.filter(possible.contains).compactMap(subject.capabilities.sample)
-            .filter { subject.capabilities.obstacle(toOverlapping: $0) == nil }
-        guard !operations.isEmpty, members.count > 1 else { return nil }
-        let kinds = ([.isolate, .isolate, .kill, .pause] + Self.partitions).filter(
-            possible.contains
-        )
-        guard !kinds.isEmpty else { return nil }
-        // The reads before the operation may wait for the timeout of a member that does not answer.
-        let length = subject.faultLength + 5_000 * Self.millisecond
-        let nemesis = Self.nemesis(
-            of: [.init(self.one(of: kinds), weight: 1, duration: length...length)],
-            every: length...length,
-            subject
-        )
-        let schedule = nemesis.schedule(
-            members: members,
-            length: 4 * length,
-            seed: self.random.next()
-        )
-        guard var fault = schedule.steps.first else { return nil }
-        fault.at = Self.serviceRest
-        let delay = 500 + self.random.below(Int(subject.faultLength / 2 / Self.millisecond))
-        var operation = ScheduledFault(
-            at: fault.at + Int64(delay) * Self.millisecond,
-            fault: self.one(of: operations).aimed(at: [victim])
-        )
-        operation.isDuringFaults = true
-        return [fault, operation]
-    }
-
-    /// Most faults have the length that a failover needs, and the others end during one.
-    private mutating func serviceSteps(
+    /// Most of its few faults have this length, and the others end during a failover.
+    private mutating func shortNemesis(
         of kinds: [FaultKind],
-        _ subject: Subject,
-        overlaps: Bool
-    ) -> [ScheduledFault] {
-        let long = subject.faultLength...subject.faultLength
-        let short = (500 * Self.millisecond)...(subject.faultLength / 2)
-        let choices = kinds.enumerated().map { index, kind in
-            let isShort = self.random.chance(kind.traits.contains(.cutsPower) ? 0.8 : 0.2)
-            return Nemesis.Choice(
-                kind,
-                weight: index == 0 ? 3 : 1,
-                duration: isShort ? short : long
-            )
-        }
-        var nemesis = Self.nemesis(of: choices, every: overlaps ? short : long, subject)
-        if !subject.programTargets.isEmpty {
-            nemesis.targets = [nil, self.one(of: subject.programTargets)]
-        }
-        // The other services may never write, and a disk fault without effect decides nothing.
-        let needsWrites = kinds.contains(where: \.needsWrites)
-        let cluster = subject.cluster
-        let members = needsWrites || self.random.chance(0.5) ? cluster.replicas : cluster.members
-        var best: (steps: [ScheduledFault], missing: Int) = ([], .max)
-        // A nemesis draws by weight, so its first steps often lack a kind.
-        for _ in 0..<20 where best.missing > 0 {
-            let schedule = nemesis.schedule(
-                members: members.map(\.name),
-                length: 10 * subject.faultLength,
-                seed: self.random.next()
-            )
-            let steps = Self.firstSteps(of: schedule, subject)
-            let missing = Set(kinds.prefix(2)).subtracting(steps.map(\.fault.kind)).count
-            if missing < best.missing { best = (steps, missing) }
-        }
-        return best.steps
-    }
-
-    private static func nemesis(
-        of choices: [Nemesis.Choice],
-        every interval: ClosedRange<Int64>,
-        _ subject: Subject
+        lasting length: Int64,
+        for original: Experiment
     ) -> Nemesis {
-        var nemesis = Nemesis(choices: choices, interval: interval)
-        nemesis.service = subject.cluster.plannedService
-        nemesis.avoidsLeader = subject.cluster.lacks.contains(.leader)
+        let short = (500 * Self.millisecond)...(length / 2)
+        let choices = kinds.map { kind in
+            let isShort = self.random.chance(kind.traits.contains(.cutsPower) ? 0.8 : 0.2)
+            return Nemesis.Choice(kind, weight: 1, duration: isShort ? short : length...length)
+        }
+        var nemesis = Nemesis(choices: choices, interval: short)
+        (nemesis.start, nemesis.stepsMax) = (Self.serviceRest, Self.serviceStepsMax)
+        nemesis.takesChoicesInTurn = true
+        // The time of an operation is unknown, and the later steps are drawn for its result.
+        if kinds.contains(where: FaultKind.operations.contains) || self.random.chance(0.6) {
+            nemesis.pause = Self.serviceRest
+        }
+        if original.outlastsLeases { nemesis.leaseLength = length }
+        let instances: [Target] =
+            original.expectations.exclusive || original.election != nil
+            ? [.holder] : original.instances.map(Target.member)
+        if !instances.isEmpty { nemesis.targets = [nil, self.one(of: instances)] }
         return nemesis
     }
+}
 
-    private static func firstSteps(
-        of schedule: FaultSchedule,
-        _ subject: Subject
-    ) -> [ScheduledFault] {
-        var steps: [ScheduledFault] = []
-        let (capabilities, original) = (subject.capabilities, subject.original)
-        let allowed = schedule.steps.filter {
-            original.toleratesCuts || !original.cutsOffInstance($0.fault)
-        }
-        for step in capabilities.possibleSteps(among: allowed).prefix(Self.serviceStepsMax) {
-            // The later steps were drawn for the members that this one would leave.
-            guard capabilities.obstacle(to: step.fault, after: steps.map(\.fault)) == nil else {
-                break
-            }
-            steps.append(step)
-        }
-        // No system has to survive the loss of several disks.
-        while steps.count(where: \.fault.kind.damagesDisk) > 1 { steps.removeLast() }
-        return steps
+extension Capabilities {
+    /// Whether it is a fault, a handover, or an operation that can have `duringFaults`.
+    fileprivate func mayOverlapFaults(_ kind: FaultKind, replicas: Int) -> Bool {
+        guard kind.changesCluster, let sample = self.sample(of: kind) else { return true }
+        return replicas > (sample.has(.discardsData) ? 2 : 1)
+            && self.obstacle(toOverlapping: sample) == nil
     }
 }
 
 extension Experiment {
-    /// Whether its own schedule shows that its programs work behind the proxies, or in the namespaces, that a cut needs.
-    var toleratesCuts: Bool { self.steps.map(\.fault).contains(where: self.cutsOffInstance) }
-
-    var shiftsClocks: Bool { self.steps.contains { $0.fault.has(.shiftsClocks) } }
+    fileprivate var shiftsClocks: Bool { self.steps.contains { $0.fault.has(.shiftsClocks) } }
 }

@@ -1,6 +1,7 @@
 import Experiments
 import Basics
 import ClusterModel
+import Clusters
 import Faults
 import Verdicts
 import Workloads
@@ -20,8 +21,11 @@ struct SwarmDrawing {
     }
 
     static let millisecond: Int64 = 1_000_000
-    /// The length of a load with overlapping faults.
-    static let duration = 12_000 * Self.millisecond
+    static let second = 1_000 * Self.millisecond
+    /// The lab needs about this long to inject and probe a fault.
+    static let failoverMin = 500 * Self.millisecond
+    /// The length of a dense run of a store.
+    private static let duration = 12 * Self.second
     /// Races need a high rate, but some states of background work last only until the next write.
     private static let rates: [Double] = [30, 60, 150, 300, 300]
 
@@ -47,6 +51,8 @@ struct SwarmDrawing {
     private(set) var focus = SearchFocus.broad
     /// Whether the faults follow each other on a healthy cluster, instead of overlapping.
     private let isSequential: Bool
+    /// That of a store, in nanoseconds, once its flags are drawn.
+    private(set) var electionTimeout: Int64 = 0
     let seed: UInt64
     let attempt: Int
 
@@ -97,7 +103,7 @@ struct SwarmDrawing {
         let possible = capabilities.possibleKinds
         let kinds = self.withPrerequisites(
             self.isSequential
-                ? self.sequenceKinds(among: possible) : self.overlappingKinds(among: possible),
+                ? self.sequenceKinds(among: possible) : self.denseKinds(among: possible),
             among: possible,
             on: cluster
         )
@@ -124,14 +130,13 @@ struct SwarmDrawing {
             experiment.workload.valueSize = 16
         }
         self.random = SeededRandom(seed: self.random.next() ^ self.seed)
-        let steps =
+        let nemesis =
             self.isSequential
-            ? self.sequence(of: kinds, on: cluster)
-            : self.overlappingSteps(of: kinds, for: experiment, on: cluster)
-        experiment.steps = capabilities.possibleSteps(among: steps)
+            ? self.sequentialNemesis(of: kinds, on: cluster)
+            : self.denseNemesis(of: kinds, for: experiment, on: cluster)
+        self.schedule(&experiment, by: nemesis, for: cluster.members, of: cluster)
         if self.isSequential {
-            experiment.isSequential = true
-            experiment.duration = FaultSchedule(steps).end + 1_000 * Self.millisecond
+            experiment.duration = FaultSchedule(experiment.steps).end + Self.second
         }
         let changesMembers = experiment.steps.contains {
             $0.fault.requirements.contains(.store(.membership))
@@ -139,6 +144,29 @@ struct SwarmDrawing {
         }
         if self.random.chance(0.15), !changesMembers { experiment.workload.changesMembers = true }
         return experiment
+    }
+
+    /// Replaces the experiment's steps by those that a nemesis draws for its duration.
+    mutating func schedule(
+        _ experiment: inout Experiment,
+        by nemesis: Nemesis,
+        for members: [ResolvedMember],
+        of cluster: ResolvedCluster
+    ) {
+        let capabilities = cluster.capabilities(.planned, instances: experiment.instances)
+        var nemesis = nemesis
+        (nemesis.releases, nemesis.service) = (self.stores.releases, cluster.plannedService)
+        nemesis.avoidsLeader = cluster.lacks.contains(.leader)
+        let schedule = nemesis.schedule(
+            members: members.map(\.name),
+            length: experiment.duration,
+            seed: self.random.next()
+        ) { [original = experiment] fault, earlier in
+            fault.mayFollow(earlier) && capabilities.obstacle(to: fault, after: earlier) == nil
+                && (!original.cutsOffInstance(fault) || original.toleratesCuts)
+        }
+        experiment.steps = schedule.steps
+        (experiment.seed, experiment.isSequential) = (self.seed, nemesis.pause != nil)
     }
 
     func blankExperiment(file: String) -> Experiment {
@@ -182,6 +210,7 @@ struct SwarmDrawing {
 
     private mutating func drawFlags(among accepted: Set<String>) -> [Experiment.Flag] {
         let election = self.one(of: [300, 500, 1_000])
+        self.electionTimeout = Int64(election) * Self.millisecond
         var settings = [
             ("election-timeout", "\(election)"), ("heartbeat-interval", "\(election / 10)"),
             ("strict-reconfig-check", "false"),
@@ -242,10 +271,20 @@ extension Capabilities {
     var possibleKinds: [FaultKind] {
         FaultKind.allCases.filter { self.obstacle(toKind: $0) == nil }
     }
+}
 
-    /// They end before an impossible operation, since the later steps were drawn for its result.
-    func possibleSteps(among steps: [ScheduledFault]) -> [ScheduledFault] {
-        steps.prefix { $0.fault.operation == nil || self.obstacle(to: $0.fault) == nil }
-            .filter { self.obstacle(to: $0.fault) == nil }
+extension Fault {
+    /// False if a correct store may fail in it after these.
+    fileprivate func mayFollow(_ earlier: [Fault]) -> Bool {
+        // A member that joins replays the writes that filled the quota, and raises the alarm again.
+        if self.has(.rejoins), earlier.contains(where: { $0.has(.fillsQuota) }) { return false }
+        // A new cluster cannot start from a member with damaged files.
+        return !self.has(.startsEpoch) || self.targets.isEmpty
+            || !earlier.contains { $0.has(.damagesFiles) }
     }
+}
+
+extension Experiment {
+    /// Whether its own schedule shows that its programs work behind the proxies, or in the namespaces, that a cut needs.
+    var toleratesCuts: Bool { self.steps.map(\.fault).contains(where: self.cutsOffInstance) }
 }
