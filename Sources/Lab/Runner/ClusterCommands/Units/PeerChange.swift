@@ -53,7 +53,9 @@ struct PeerChange: Sendable {
         guard new.members.contains(where: { $0.formerPeerURL != nil }),
             empty.count < new.members.count
         else { return nil }
-        if new.rebuildsWithout == nil, try await self.canKeepQuorum(from: old, to: new, on: hosts) {
+        if new.rebuildsWithout == nil,
+            case .restart = try await self.goal(from: old, to: new, on: hosts)
+        {
             return nil
         }
         try await Rebuild.check(new)
@@ -65,35 +67,36 @@ struct PeerChange: Sendable {
             "all members and rebuild the cluster from their data for the new peer URLs, under a new cluster ID, \(loss)"
     }
 
-    /// - Throws: `ControlError` if that depends on members that run, but do not answer the lab.
-    private func canKeepQuorum(
+    /// - Throws: `ControlError` if the choice depends on members that run, but do not answer the lab.
+    private func goal(
         from old: ResolvedCluster,
         to new: ResolvedCluster,
         on hosts: [HostComparison]
-    ) async throws -> Bool {
+    ) async throws -> ClusterGoal {
         let empty = hosts.flatMap(\.emptyMembers)
         let moved = new.members.filter { $0.formerPeerURL != nil && !empty.contains($0.name) }
-        // Members with and without TLS cannot be peers.
-        guard moved.allSatisfy({ $0.formerPeerURL?.scheme == $0.advertisePeerURL.scheme }) else {
-            return false
+        let changesScheme = moved.contains {
+            $0.formerPeerURL?.scheme != $0.advertisePeerURL.scheme
         }
-        let serving = try await DirectMembers(of: old).serving()
-        let (names, voters) = (moved.map(\.name), old.voters.map(\.name))
-        guard old.healthyObservation.isMajority(serving.count) else {
-            // A member whose address has changed is not expected to answer at the old one.
-            let staying = hosts.flatMap(\.runningMembers).filter {
-                old[$0]?.advertiseClientURL.host == new[$0]?.advertiseClientURL.host
-            }
-            guard old.healthyObservation.isMajority(staying.count) else { return false }
-            throw ControlError(
-                "cannot see whether the cluster has a quorum: \(staying.joined(separator: ", ")) run, but serve the lab no read;"
-                    + " check that with tern doctor \(old.name), or stop them with tern down \(old.name) to rebuild the cluster"
-            )
+        let serving = changesScheme ? [] : try await DirectMembers(of: old).serving()
+        // A member whose address has changed is not expected to answer at the old one.
+        let staying = hosts.flatMap(\.runningMembers).filter {
+            old[$0]?.advertiseClientURL.host == new[$0]?.advertiseClientURL.host
         }
-        // Those that are down move first, and serve when the others move.
-        var later = old.healthyObservation
-        later.change(voters.filter { !(serving + names).contains($0) }) { $0.service = .down }
-        return names.filter(serving.contains).allSatisfy { later.shortfall(without: [$0]) == nil }
+        var observation = old.healthyObservation
+        observation.change(old.members.map(\.name)) { member in
+            member.process = staying.contains(member.name) ? .running : .unknown
+            member.service = serving.contains(member.name) ? .follower : .unknown
+        }
+        let names = moved.map(\.name)
+        if let goal = ClusterGoal.movingPeers(names, changesScheme: changesScheme, in: observation)
+        {
+            return goal
+        }
+        throw ControlError(
+            "cannot see whether the cluster has a quorum: \(staying.joined(separator: ", ")) run, but serve the lab no read;"
+                + " check that with tern doctor \(old.name), or stop them with tern down \(old.name) to rebuild the cluster"
+        )
     }
 
     /// No member has served, so their files hold nothing but the wrong URLs.
@@ -147,8 +150,14 @@ struct PeerChange: Sendable {
 
     private func move(_ members: [ResolvedMember], with control: ProcessControl) async throws {
         let (client, name) = (self.directory.client, control.units.cluster.name)
-        let unmoved = members.filter { $0.formerPeerURL == nil }.map(\.name)
-        if !unmoved.isEmpty { try await client.send(.start(members: unmoved)) }
+        let down = try await client.status().processes.filter { !$0.state.hasProcess }.map(\.member)
+        let unmoved = members.filter { $0.formerPeerURL == nil }.map(\.name).filter(down.contains)
+        if !unmoved.isEmpty {
+            // Without a quorum they would never serve, so the wait is for a leader.
+            try await control.reconcile(.start(unmoved)) { _ in
+                try await client.send(.start(members: unmoved))
+            }
+        }
         guard
             try await pollUntil(within: .seconds(15), { try await !client.status().leader.isEmpty })
         else {
