@@ -71,8 +71,10 @@ package protocol Host: UnitControl {
     /// With `isTrial`, the copy is deleted again and the member keeps its program.
     func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws
 
-    /// Stops all members for good, gracefully or by SIGKILL. A graceful end stops the leader last.
-    func end(isOrderly: Bool, leader: String?) async
+    /// Stops all members for good, gracefully or by SIGKILL.
+    ///
+    /// `stopInOrder` runs once no member can start again. Whatever it leaves running is stopped at once.
+    func end(isOrderly: Bool, stopInOrder: @Sendable () async -> Void) async
 }
 
 extension Host {
@@ -83,15 +85,8 @@ extension Host {
         try MemberLog.lastLines(count, of: await self.logPath(of: member)).map { String($0) }
     }
 
-    /// Stops members gracefully, or by SIGKILL.
-    ///
-    /// A graceful stop leaves the leader for last, and a moment after the others: etcd's leader hands
-    /// over before it ends, and waits seven seconds for a successor that it does not know is gone.
-    func stopAll(_ names: [String], isOrderly: Bool, leader: String?) async {
-        if isOrderly, let leader, names.count > 1 {
-            await self.stopAll(names.filter { $0 != leader }, isOrderly: true, leader: nil)
-            try? await Task.sleep(for: .milliseconds(500))
-        }
+    /// Stops members at the same time, gracefully or by SIGKILL.
+    func stopAll(_ names: [String], isOrderly: Bool) async {
         await withDiscardingTaskGroup { group in
             for name in names {
                 group.addTask { try? await isOrderly ? self.stop(name) : self.destroy(name) }

@@ -519,12 +519,13 @@ extension ProcessLauncher {
     }
 
     /// Ends every member and starts none again; with `isOrderly` false at once, by SIGKILL.
-    package func end(isOrderly: Bool, leader: String? = nil) async {
+    package func end(isOrderly: Bool, stopInOrder: @Sendable () async -> Void = {}) async {
         self.isEnded = true
         for managed in self.members.values {
             if let client = managed.roleClient, client.isRunning { client.end() }
         }
-        await self.stopAll(self.names, isOrderly: isOrderly, leader: leader)
+        await stopInOrder()
+        await self.stopAll(self.names, isOrderly: isOrderly)
         for socket in self.notifySockets.values { socket.close() }
         self.notifySockets = [:]
         if let directory = self.notifyDescriptor.take() { close(directory) }

@@ -260,11 +260,12 @@ package actor SystemdHost {
     }
 
     /// Stops the members, unless they are installed, and leaves nothing else of the lab on the hosts.
-    package func end(isOrderly: Bool, leader: String?) async {
+    package func end(isOrderly: Bool, stopInOrder: @Sendable () async -> Void) async {
         self.isEnded = true
         if self.cluster.isInstalled != true {
             for managed in self.members { await self.clearDeadline(of: managed.name) }
-            await self.stopAll(self.members.map(\.name), isOrderly: isOrderly, leader: leader)
+            await stopInOrder()
+            await self.stopAll(self.members.map(\.name), isOrderly: isOrderly)
         }
         let cluster = self.cluster
         await withDiscardingTaskGroup { group in

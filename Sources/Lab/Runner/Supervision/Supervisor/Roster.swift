@@ -2,6 +2,7 @@ import Launchers
 import Chaos
 import ClusterModel
 import Clusters
+import Planning
 import Platform
 
 /// The current members of a supervised cluster. Its record, units, links and observer follow each change.
@@ -170,17 +171,26 @@ actor Roster {
     nonisolated func announce(_ event: SupervisorEvent) { self.listener(event) }
 
     /// Stops the observer and all processes.
-    func end(isOrderly: Bool) async {
+    func end(isOrderly: Bool, logsSteps: Bool) async {
         self.isEnded = true
         await self.backupTimer.stop()
-        let leader = self.observer.leader.member
+        let observation = ObservedCluster(
+            of: self.cluster,
+            processes: await self.host.snapshots(),
+            answers: self.observer.census.own,
+            leader: self.observer.leader.member,
+            unknownMembers: self.unknownMembers
+        )
         // They have no state, and their watches would delay the members' shutdown.
         for name in self.cluster.componentNames.reversed() {
             try? await self.launchers.services.kill(name, signal: 9, hold: true)
         }
         await self.observer.stop()
         await self.clients.shutdown()
-        await self.host.end(isOrderly: isOrderly, leader: leader)
+        let (host, directory) = (self.host, logsSteps ? self.directory : nil)
+        await host.end(isOrderly: isOrderly) {
+            if isOrderly { await host.stopMembers(of: observation, loggingIn: directory) }
+        }
         for name in self.cluster.dependencyNames.reversed() where isOrderly {
             try? await self.launchers.services.stop(name)
         }

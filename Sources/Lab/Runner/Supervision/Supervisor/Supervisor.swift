@@ -65,7 +65,7 @@ actor Supervisor {
                 events.send(event)
             }
         } catch {
-            await launchers.members.end(isOrderly: false, leader: nil)
+            await launchers.members.end(isOrderly: false) {}
             throw error
         }
         self.containers = ContainerMonitor(self.roster, journal: journal)
@@ -180,7 +180,7 @@ actor Supervisor {
     func end(isOrderly: Bool) async {
         guard !self.isEnding else { return }
         self.isEnding = true
-        await self.roster.end(isOrderly: isOrderly)
+        await self.roster.end(isOrderly: isOrderly, logsSteps: !self.isOwnedByRun)
         for follower in self.followers { await follower.value }
         try? self.directory.removeTraces()
         self.events.finish()
