@@ -198,7 +198,9 @@ package struct ClusterDown: Sendable {
             result.kept.append("its units and data, untouched")
             return result
         }
-        try self.directory.noteService(on: await HostComparison.all(of: cluster, isBrief: true))
+        let hosts = try await HostComparison.all(of: cluster, isBrief: true)
+        try self.directory.noteService(on: hosts)
+        try await UnsupervisedStop(of: cluster, on: hosts).run(in: self.directory)
         result.add(.removed, try await units?.remove() ?? [])
         cluster.isInstalled = nil
         cluster.wasInstalled = true

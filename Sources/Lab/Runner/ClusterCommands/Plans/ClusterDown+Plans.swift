@@ -52,10 +52,9 @@ extension ClusterDown {
             advice: cluster.sshAdvice,
             &ignored
         )
-        return ChangePlan(
-            of: cluster.name,
-            try ["stop all members"] + Self.removal(of: cluster, units)
-        )
+        let hosts = try await HostComparison.all(of: cluster, isBrief: true)
+        let stops = await UnsupervisedStop(of: cluster, on: hosts).plannedSteps
+        return ChangePlan(of: cluster.name, try stops + Self.removal(of: cluster, units))
     }
 
     /// What `handBack` would do.

@@ -168,6 +168,17 @@ package final class UnitInstaller: Sendable {
         )
     }
 
+    /// Stops those of the members that this host has.
+    package func stopUnits(of names: [String]) async throws {
+        let units = self.members.filter { names.contains($0.name) }.map(self.cluster.unitName(of:))
+        guard !units.isEmpty else { return }
+        try await self.shell.run(
+            self.script(stopping: units),
+            for: "stopping \(units.joined(separator: ", "))",
+            within: HostShell.longLimit
+        )
+    }
+
     private var allUnits: [String] {
         self.unwantedUnits.filter { !self.units.contains($0) } + self.units
     }

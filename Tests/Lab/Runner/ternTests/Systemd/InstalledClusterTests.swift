@@ -48,6 +48,7 @@ import Testing
             umount --lazy /srv/safe
 
             exits 0 units uninstall lab
+            tail -n 1 $home/steps.jsonl | grep -q stopAll
             rm -r $home/data/n1
             exits 3 up lab
             shows 'the data of n1 is missing'
