@@ -52,6 +52,7 @@ package struct ClusterActions: Sendable {
         try self.consent.require(for: request.fault, in: self.directory)
         let client = try await self.directory.runningClient()
         let watch = try await LeaderWatch(client)
+        let formerWarnings = try self.sharedHostWarnings()
         let record =
             if let survivor = request.fault.survivor, self.directory.isInstalled {
                 try await self.withControl { control in
@@ -70,17 +71,23 @@ package struct ClusterActions: Sendable {
             : try? await watch.consequence(since: record.effectiveStart, patience: self.patience)
         var shown = record
         shown.fault = request.typed
+        let text = FaultText.done(
+            shown,
+            for: request.duration,
+            consequence: consequence,
+            isVerbose: self.isVerbose
+        )
+        let warnings = try self.sharedHostWarnings().filter { !formerWarnings.contains($0) }
         return FaultResult(
             records: [record],
-            text: FaultText.done(
-                shown,
-                for: request.duration,
-                consequence: consequence,
-                isVerbose: self.isVerbose
-            ),
+            text: ([text] + warnings).joined(separator: "\n"),
             scope: try self.directory.labClientNote(on: request.fault),
             failure: FaultFailure([shown])
         )
+    }
+
+    private func sharedHostWarnings() throws -> [String] {
+        try self.directory.cluster()?.sharedHostWarnings ?? []
     }
 
     /// Without numbers and without `all`, at most one fault may be active.

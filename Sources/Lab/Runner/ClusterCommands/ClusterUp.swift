@@ -383,7 +383,8 @@ package struct ClusterUp: Sendable {
                 "installed the units, which start at boot until tern units uninstall \(cluster.name)"
             )
             let notes = self.request.installation.notes(on: cluster, isFirst: previous == nil)
-            (notes + (previous == nil ? cluster.listeningNotes : [])).forEach(self.progress)
+            let firstNotes = cluster.listeningNotes + cluster.sharedHostWarnings
+            (notes + (previous == nil ? firstNotes : [])).forEach(self.progress)
         }
         self.progress(
             "\(isRunning ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"

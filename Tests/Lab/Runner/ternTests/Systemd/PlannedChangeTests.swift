@@ -53,6 +53,7 @@ import Testing
                 exits 0 down lab -v --dry-run
                 shows 'delete the data of n2'
                 exits 0 units uninstall lab --dry-run
+                shows '2. stop n[12]$'
                 state | diff before -
 
                 exits 0 start n3
@@ -156,6 +157,7 @@ import Testing
             shows 'port 2382 on host1 is in use'
             ssh host1 systemctl stop other
             exits 0 add n4 --yes
+            shows 'host1 has 2 of 4 voters'
             """#
         )
     }
