@@ -17,12 +17,33 @@ extension ClusterStatus {
 
     /// Whether all members serve, without a warning or an alarm.
     package var isHealthy: Bool {
-        let allServe = self.members.allSatisfy { member in
-            guard member.process.state == .running else { return false }
-            guard self.hasEtcdAPI else { return true }
-            guard let answer = member.observation, answer.isReachable else { return false }
-            return answer.alarms == nil && (answer.leaderID != 0 || !self.hasRaftStatus)
+        self.memberProblems.isEmpty && self.alarms.isEmpty && self.warnings.isEmpty
+            && !(self.reportsLeader && self.leader.isEmpty)
+    }
+
+    /// A sentence for each member that does not serve.
+    package var memberProblems: [String] { self.members.compactMap(self.problem(of:)) }
+
+    private func problem(of member: MemberStatus) -> String? {
+        let (process, name) = (member.process, member.process.member)
+        guard process.state == .running else {
+            if process.hostProblem != nil { return "the host of \(name) does not answer" }
+            let isRestarting =
+                process.state == .waiting || process.state == .starting && process.restarts > 0
+            guard isRestarting || process.state == .failed else {
+                return "\(name) is \(process.state.rawValue)"
+            }
+            let exit = process.lastExit.map { " with \($0)" } ?? ""
+            let restart = isRestarting ? ", and is being started again" : ""
+            return "\(name) has ended\(exit)\(restart); see tern logs \(name) -c \(self.name)"
         }
-        return allServe && self.warnings.isEmpty && !(self.reportsLeader && self.leader.isEmpty)
+        guard self.hasEtcdAPI else { return nil }
+        guard let answer = member.observation, answer.isReachable else {
+            let problem = member.observation?.problem.map { " (\($0))" } ?? ""
+            return "\(name) runs, but does not answer\(problem)"
+        }
+        guard answer.leaderID == 0, self.hasRaftStatus else { return nil }
+        return self.leader.isEmpty
+            ? "\(name) has no leader" : "\(name) is cut off from the leader \(self.leader)"
     }
 }

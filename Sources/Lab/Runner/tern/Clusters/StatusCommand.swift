@@ -43,8 +43,9 @@ struct StatusCommand: AsyncParsableCommand {
         guard self.watch else {
             let status = try await directory.fullStatus()
             try self.show(status)
-            if self.check, !status.isHealthy { throw ExitCode(1) }
-            return
+            guard self.check, !status.isHealthy else { return }
+            for problem in status.memberProblems { note("unhealthy: \(problem)") }
+            throw ExitCode(1)
         }
         let (watch, isJSON) = (StatusWatch(directory), self.options.output == .json)
         let end = try await Interruption.whileWatching(isQuiet: true) {
