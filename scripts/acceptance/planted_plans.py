@@ -28,7 +28,8 @@ BUGS = {
     "a restore ignores the members that the lab cannot stop": (
         r"self.members.filter { !$0.isHostReachable && !$0.isLost }.map(\.name)", "[]"),
     "the advice prefers a backup to a survivor": ("survivors.isEmpty", "true"),
-    "the advice chooses one of several survivors": ("survivors: survivors,", "survivors: [survivors[0]],"),
+    "the advice chooses one of several survivors": (".survivors(survivors)", ".survivors([survivors[0]])"),
+    "a stale survivor is accepted": ("newest > own,", "false,"),
     "the advice is a removal without a quorum": ("hasQuorum || self.isMajority(self.voters.count)", "true"),
     "the advice for a loss ignores voters that were added by hand": (
         "if !cluster.unrecordedVoters.isEmpty,", "if false,"),

@@ -8,9 +8,11 @@ package enum ClusterGoal: Codable, Sendable, Hashable {
     case stopAll
     /// Each of these members gets a new process, one at a time, as for new settings, releases or units.
     case restart([String], Downtime)
+    /// The same in the given order and whatever happens to the quorum, as in a lab cluster.
+    case restartUnchecked([String])
     /// Unless it is forced, the cluster must keep its quorum.
     case changeMembers(MembershipChange, isForced: Bool)
-    /// Only if it is forced may it leave out lost hosts, or give up a quorum.
+    /// Only if it is forced may it leave out lost hosts, or give up a quorum or a newer log.
     case restore(RestoreSource, isForced: Bool)
 
     /// Whether a restart may interrupt the service.

@@ -6,6 +6,11 @@ package enum Decision: Sendable, Hashable {
     case refuse(PlanRefusal)
     case done
 
+    /// The refusal if waiting changes nothing.
+    package var refusal: PlanRefusal? {
+        if case .refuse(let refusal) = self.withoutWaiting { refusal } else { nil }
+    }
+
     /// The decision if waiting changes nothing.
     package var withoutWaiting: Decision {
         if case .wait(let last) = self { last.withoutWaiting } else { self }
@@ -32,23 +37,31 @@ package enum PlannedStep: Codable, Sendable, Hashable {
     }
 }
 
-/// The reason why a goal cannot be reached.
-package enum PlanRefusal: Error, Sendable, Hashable {
-    /// The change of this member would leave too few voters.
-    case quorum(member: String, QuorumShortfall)
-    /// Stopping the members would interrupt the service.
-    case needsConsent([String])
-    /// A host or a member's data is missing; `Remedy.forLoss` has the way out.
-    case loss
-    case unfitRelease(member: String)
-    /// The store accepts a member only while all voters are connected; nil names one that is not in the record.
-    case absentVoter(String?)
-    /// The lab cannot stop this member, which could go on beside the restored cluster.
-    case secondCluster(member: String)
-    /// The voters that are not in the record could keep a quorum beside the restored cluster.
-    case unrecordedQuorum
-    /// A restore would have to leave out these members, whose hosts cannot be reached.
-    case lostHosts(members: [String])
-    /// The cluster may have a quorum, with writes that the survivors lack.
-    case newerWrites
+/// Why a goal cannot be reached, and what to do instead.
+package struct PlanRefusal: Error, Sendable, Hashable {
+    package enum Reason: Sendable, Hashable {
+        /// The change of this member would leave too few voters.
+        case quorum(member: String, QuorumShortfall)
+        /// Stopping the members would interrupt the service.
+        case needsConsent([String])
+        /// A host or a member's data is missing.
+        case loss
+        case unfitRelease(member: String)
+        /// The store accepts a member only while all voters are connected; nil names one that is not in the record.
+        case absentVoter(String?)
+        /// The lab cannot stop this member, which could go on beside the restored cluster.
+        case secondCluster(member: String)
+        /// The voters that are not in the record could keep a quorum beside the restored cluster.
+        case unrecordedQuorum
+        /// A restore would have to leave out these members, whose hosts cannot be reached.
+        case lostHosts(members: [String])
+        /// The cluster may have a quorum, with writes that the survivors lack.
+        case newerWrites
+        /// This member has a newer log than the survivors; if one of those logs is unread, it only may have.
+        case newerLog(member: String, isCertain: Bool)
+    }
+
+    package let reason: Reason
+    /// Nil if only something outside the lab helps, such as ssh or another program.
+    package let remedy: Remedy?
 }

@@ -33,6 +33,21 @@ package struct ObservedCluster: Codable, Sendable, Hashable {
         case outdatedWithOtherProgram
     }
 
+    /// An entry of a log; as in an election, the log with the higher last entry is the newer one.
+    package struct LogPosition: Codable, Sendable, Hashable, Comparable {
+        private let term: UInt64
+        private let index: UInt64
+
+        package init(term: UInt64, index: UInt64) {
+            self.term = term
+            self.index = index
+        }
+
+        package static func < (left: Self, right: Self) -> Bool {
+            (left.term, left.index) < (right.term, right.index)
+        }
+    }
+
     package struct Member: Codable, Sendable, Hashable {
         package let name: String
         package var role: Role
@@ -49,6 +64,8 @@ package struct ObservedCluster: Codable, Sendable, Hashable {
         package var wasStopped = false
         /// The length of its log; 0 if that is unknown.
         package var logIndex: UInt64 = 0
+        /// The last entry in its files; nil unless the lab has read them.
+        package var lastEntry: LogPosition?
 
         /// A healthy member.
         package init(_ name: String, role: Role = .voter) {

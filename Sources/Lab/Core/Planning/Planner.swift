@@ -1,5 +1,6 @@
 /// Decides the next step towards a goal.
 package struct Planner: Sendable {
+    private let goal: ClusterGoal
     private let cluster: ObservedCluster
     private let performed: [PlannedStep]
 
@@ -9,13 +10,14 @@ package struct Planner: Sendable {
         in cluster: ObservedCluster,
         after performed: [PlannedStep]
     ) -> Decision {
-        let planner = Planner(cluster: cluster, performed: performed)
+        let planner = Planner(goal: goal, cluster: cluster, performed: performed)
         return switch goal {
         case .startAll(let includingStopped): planner.startAll(includingStopped: includingStopped)
         case .start(let names): planner.start(names)
         case .stop(let names, let hasConsent): planner.stop(names, hasConsent: hasConsent)
         case .stopAll: planner.stopAll()
         case .restart(let names, let downtime): planner.restart(names, downtime)
+        case .restartUnchecked(let names): planner.restartUnchecked(names)
         case .changeMembers(let change, let isForced): planner.change(change, isForced: isForced)
         case .restore(let source, let isForced): planner.restore(from: source, isForced: isForced)
         }
@@ -60,15 +62,15 @@ package struct Planner: Sendable {
             !$0.hasProcess && $0.hasUnfitRelease && (includingStopped || !$0.wasStopped)
         }
         if let unfit {
-            return .refuse(.unfitRelease(member: unfit.name))
+            return self.refuse(.unfitRelease(member: unfit.name))
         }
-        return members.contains { !$0.isHostReachable || $0.lacksData } ? .refuse(.loss) : .done
+        return members.contains { !$0.isHostReachable || $0.lacksData } ? self.refuse(.loss) : .done
     }
 
     private func start(_ names: [String]) -> Decision {
         guard !self.hasStarted else { return .done }
         let obstacles = names.compactMap { self.cluster[$0]?.obstacleToStarting(isForced: false) }
-        return obstacles.first.map(Decision.refuse) ?? .perform(.start(names, awaitsService: true))
+        return obstacles.first.map(self.refuse) ?? .perform(.start(names, awaitsService: true))
     }
 
     private func stop(_ names: [String], hasConsent: Bool) -> Decision {
@@ -93,12 +95,12 @@ package struct Planner: Sendable {
         }
         guard let name = remaining.first else { return .done }
         if let obstacle = self.cluster[name]?.obstacleToStarting(isForced: downtime == .forced) {
-            return .refuse(obstacle)
+            return self.refuse(obstacle)
         }
         let needed = remaining.filter {
             self.cluster[$0]?.service != .down && !self.cluster.hasRoom(toLose: [$0])
         }
-        if downtime == .afterConsent, !needed.isEmpty { return .refuse(.needsConsent(needed)) }
+        if downtime == .afterConsent, !needed.isEmpty { return self.refuse(.needsConsent(needed)) }
         let others = self.cluster.servingVoters(besides: [name])
         var step = PlannedStep.Restart(member: name)
         step.awaitsService = remaining.count == 1 || self.cluster.isMajority(others.count + 1)
@@ -117,21 +119,32 @@ package struct Planner: Sendable {
         return self.objection(.quorum(member: name, shortfall), toStopping: [name])
     }
 
+    private func restartUnchecked(_ names: [String]) -> Decision {
+        guard let name = names.first(where: { !self.hasRestarted($0) }) else { return .done }
+        let obstacle = self.cluster[name]?.obstacleToStarting(isForced: true)
+        return obstacle.map(self.refuse) ?? .perform(.restart(.init(member: name)))
+    }
+
     private func change(_ change: MembershipChange, isForced: Bool) -> Decision {
         guard self.performed.isEmpty else { return .done }
         let obstacle = isForced ? nil : self.cluster.obstacle(to: change)
-        return obstacle.map(Decision.refuse) ?? .perform(.changeMembers(change))
+        return obstacle.map(self.refuse) ?? .perform(.changeMembers(change))
     }
 
     private func restore(from source: RestoreSource, isForced: Bool) -> Decision {
         guard self.performed.isEmpty else { return .done }
         let lost = self.cluster.members.filter(\.isLost).map(\.name)
         let obstacle = self.cluster.obstacleToRestoring(from: source, isForced: isForced)
-        return obstacle.map(Decision.refuse) ?? .perform(.restore(source, dropping: lost))
+        return obstacle.map(self.refuse) ?? .perform(.restore(source, dropping: lost))
     }
 
-    private func objection(_ refusal: PlanRefusal, toStopping names: [String]) -> Decision {
+    private func refuse(_ reason: PlanRefusal.Reason) -> Decision {
+        let remedy = Remedy.forRefusal(of: self.goal, reason, in: self.cluster)
+        return .refuse(PlanRefusal(reason: reason, remedy: remedy))
+    }
+
+    private func objection(_ reason: PlanRefusal.Reason, toStopping names: [String]) -> Decision {
         self.cluster.mayRegainQuorum(without: names)
-            ? .wait(otherwise: .refuse(refusal)) : .refuse(refusal)
+            ? .wait(otherwise: self.refuse(reason)) : self.refuse(reason)
     }
 }

@@ -1,17 +1,44 @@
-/// The operation that repairs a cluster with the least loss, and that works in its present state.
-package enum Remedy: Sendable, Hashable {
-    case remove([String])
-    /// The store accepts a member only while all the others are connected, so further ones are removed first.
-    case replace(String, afterRemoving: [String])
-    /// It loses the writes that all survivors lack, and with `dropsLostHosts` also the members on lost hosts.
-    ///
-    /// Only their files show which survivor is the newest. The first is the likeliest.
-    case forceNewCluster(survivors: [String], dropsLostHosts: Bool)
-    case restoreBackup
-    /// The voters that are not in the record keep the lab from changing the members.
-    case removeUnrecordedVoters
-    /// Such voters may be part of a quorum. The lab cannot see that they have stopped, so the next remedy is forced.
-    indirect case stopUnrecordedVoters(before: Remedy)
+/// The goals that repair a cluster with the least loss, and that work in its present state.
+package struct Remedy: Sendable, Hashable {
+    /// What the operator must do about the voters that are not in the record, because the lab cannot.
+    package enum Preparation: Sendable {
+        /// They keep the lab from changing the members.
+        case removeUnrecordedVoters
+        /// They may be part of a quorum. The lab cannot see that they have stopped, so the goals are forced.
+        case stopUnrecordedVoters
+    }
+
+    package let preparation: Preparation?
+    /// In the order in which to reach them.
+    package let goals: [ClusterGoal]
+
+    package init(_ goals: [ClusterGoal], after preparation: Preparation? = nil) {
+        self.goals = goals
+        self.preparation = preparation
+    }
+
+    static func forRefusal(
+        of goal: ClusterGoal,
+        _ reason: PlanRefusal.Reason,
+        in cluster: ObservedCluster
+    ) -> Remedy? {
+        let startAll = Remedy([.startAll(includingStopped: true)])
+        switch (reason, goal) {
+        case (.loss, _): return self.forLoss(in: cluster)
+        case (.newerLog, _): return self.withoutQuorum(in: cluster)
+        case (.quorum(_, let shortfall), _) where !shortfall.absent.isEmpty: return startAll
+        case (.absentVoter(_?), _): return startAll
+        case (.needsConsent, .stop(let names, _)): return Remedy([.stop(names, hasConsent: true)])
+        case (.needsConsent, .restart(let names, _)):
+            return Remedy([.restart(names, .ifUnavoidable)])
+        case (.lostHosts(let names), .restore(let source, _))
+        where names.count < cluster.members.count:
+            return Remedy([.restore(source, isForced: true)])
+        case (.unrecordedQuorum, .restore(let source, _)):
+            return Remedy([.restore(source, isForced: true)], after: .stopUnrecordedVoters)
+        default: return nil
+        }
+    }
 
     /// The remedy for lost hosts and lost data; nil if nothing is lost, or nothing works before ssh does.
     package static func forLoss(in cluster: ObservedCluster) -> Remedy? {
@@ -24,16 +51,24 @@ package enum Remedy: Sendable, Hashable {
         let absent = cluster.voters.map(\.name).filter { !serving.contains($0) }
         let isIntact = cluster.hasRoom(toLose: absent + empty)
         if !cluster.unrecordedVoters.isEmpty, cluster.mayServe, isIntact {
-            return .removeUnrecordedVoters
+            return Remedy([], after: .removeUnrecordedVoters)
         }
         // Members that serve on from deleted files still make a quorum.
         if lost.isEmpty, absent.isEmpty, cluster.hasRoom(toLose: [first]) {
-            return .replace(first, afterRemoving: [])
+            return Remedy([.changeMembers(.replace(first), isForced: false)])
         }
         let remaining = cluster.voters.count { !$0.isLost && !$0.lacksData }
         guard cluster.isMajority(remaining) else { return self.withoutQuorum(in: cluster) }
-        return lost.isEmpty
-            ? .replace(first, afterRemoving: Array(empty.dropFirst())) : .remove(lost)
+        // The store accepts a member only while all the others are connected.
+        let changes: [MembershipChange] =
+            lost.isEmpty
+            ? empty.dropFirst().map { .remove($0) } + [.replace(first)] : lost.map { .remove($0) }
+        let stopped = cluster.survivors.filter { $0.process == .absent }.map(\.name)
+        let needsAll = lost.isEmpty || !cluster.isMajority(serving.count)
+        let start: [ClusterGoal] = needsAll && !stopped.isEmpty ? [.start(stopped)] : []
+        // Voters that are not in the record must go first, for which the refusal of that start has the advice.
+        if !start.isEmpty, !cluster.unrecordedVoters.isEmpty { return Remedy(start) }
+        return Remedy(start + changes.map { .changeMembers($0, isForced: false) })
     }
 
     /// The remedy if the quorum will never return; nil while a member answers that the lab could not stop.
@@ -41,29 +76,28 @@ package enum Remedy: Sendable, Hashable {
     /// Such members could go on as a second cluster.
     package static func withoutQuorum(in cluster: ObservedCluster) -> Remedy? {
         guard cluster.membersBeyondControl.isEmpty else { return nil }
-        let survivors = cluster.voters.filter { $0.isHostReachable && !$0.lacksData }
-            .sorted { $0.rankAsSurvivor > $1.rankAsSurvivor }.map(\.name)
-        let hasLostHost = cluster.members.contains(where: \.isLost)
-        let remedy: Remedy =
-            survivors.isEmpty
-            ? .restoreBackup : .forceNewCluster(survivors: survivors, dropsLostHosts: hasLostHost)
+        let survivors = cluster.newestSurvivors
+        let source: RestoreSource = survivors.isEmpty ? .backup : .survivors(survivors)
         let hasStarted = cluster.unrecordedVoters.contains { $0 != .down }
-        return hasStarted ? .stopUnrecordedVoters(before: remedy) : remedy
-    }
-
-    /// The stopped voters that must be started before this remedy is accepted.
-    package func membersToStart(in cluster: ObservedCluster) -> [String] {
-        switch self {
-        case .remove where cluster.isMajority(cluster.servingVoters(besides: []).count): []
-        case .remove, .replace:
-            cluster.voters.filter { $0.process == .absent && $0.isHostReachable && !$0.lacksData }
-                .map(\.name)
-        case .forceNewCluster, .restoreBackup, .removeUnrecordedVoters, .stopUnrecordedVoters: []
-        }
+        let isForced = hasStarted || cluster.members.contains(where: \.isLost)
+        return Remedy(
+            [.restore(source, isForced: isForced)],
+            after: hasStarted ? .stopUnrecordedVoters : nil
+        )
     }
 }
 
 extension ObservedCluster {
+    /// The survivor with the newest log, or all while a log is unread, and then the likeliest first.
+    fileprivate var newestSurvivors: [String] {
+        let ranked = self.survivors.sorted { $0.rankAsSurvivor > $1.rankAsSurvivor }
+        let entries = ranked.compactMap(\.lastEntry)
+        guard entries.count == ranked.count,
+            let newest = ranked.first(where: { $0.lastEntry == entries.max() })
+        else { return ranked.map(\.name) }
+        return [newest.name]
+    }
+
     /// The members that answer, although ssh does not reach their hosts.
     package var membersBeyondControl: [String] {
         self.members.filter { !$0.isHostReachable && !$0.isLost }.map(\.name)

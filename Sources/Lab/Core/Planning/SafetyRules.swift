@@ -61,7 +61,7 @@ extension ObservedCluster {
     }
 
     /// The reason why the cluster could not serve during or after a change of its members; nil if it can.
-    func obstacle(to change: MembershipChange) -> PlanRefusal? {
+    func obstacle(to change: MembershipChange) -> PlanRefusal.Reason? {
         let name = change.member
         var next = self
         switch change {
@@ -84,7 +84,7 @@ extension ObservedCluster {
         return joins ? self.obstacleToJoining(name) : nil
     }
 
-    private func obstacleToJoining(_ name: String) -> PlanRefusal? {
+    private func obstacleToJoining(_ name: String) -> PlanRefusal.Reason? {
         if let voter = self.voters.first(where: { !$0.service.serves && $0.name != name }) {
             return .absentVoter(voter.name)
         }
@@ -105,10 +105,14 @@ extension ObservedCluster {
     }
 
     /// The reason why a restore could leave two clusters, or lose more than it must; nil if there is none.
-    func obstacleToRestoring(from source: RestoreSource, isForced: Bool) -> PlanRefusal? {
+    func obstacleToRestoring(from source: RestoreSource, isForced: Bool) -> PlanRefusal.Reason? {
         if let name = self.membersBeyondControl.first { return .secondCluster(member: name) }
         if self.mayHaveUnrecordedQuorum, !isForced { return .unrecordedQuorum }
         let lost = self.members.filter(\.isLost).map(\.name)
+        // This comes before the lost hosts, whose remedy is to force the restore.
+        if case .survivors(let names) = source, !isForced, let newer = self.newerLog(than: names) {
+            return newer
+        }
         if !lost.isEmpty, !isForced || lost.count == self.members.count {
             return .lostHosts(members: lost)
         }
@@ -116,6 +120,28 @@ extension ObservedCluster {
         let hasFiles = names.allSatisfy { self[$0].map { !$0.lacksData && !$0.isLost } ?? false }
         guard hasFiles else { return .loss }
         return self.mayServe && !isForced ? .newerWrites : nil
+    }
+
+    /// The voters whose files the lab can fetch.
+    package var survivors: [Member] { self.voters.filter { $0.isHostReachable && !$0.lacksData } }
+
+    /// The reason why these members may not have the newest data that is left.
+    ///
+    /// Nil while the others may accept writes, because their logs then prove nothing.
+    private func newerLog(than names: [String]) -> PlanRefusal.Reason? {
+        var reachable = self
+        reachable.change(self.members.filter(\.isLost).map(\.name)) { $0.service = .down }
+        let chosen = self.survivors.filter { names.contains($0.name) }
+        guard !reachable.mayServe, chosen.count == names.count else { return nil }
+        let others = self.survivors.filter { !names.contains($0.name) }
+        let own = chosen.compactMap(\.lastEntry).max()
+        if let own, let newest = others.compactMap(\.lastEntry).max(), newest > own,
+            let member = others.first(where: { $0.lastEntry == newest })
+        {
+            return .newerLog(member: member.name, isCertain: true)
+        }
+        let unread = others.first { own == nil || $0.lastEntry == nil }
+        return unread.map { .newerLog(member: $0.name, isCertain: false) }
     }
 
     /// The order in which to stop members: first those that do not serve, and the leader last.
@@ -132,7 +158,7 @@ extension ObservedCluster.Member {
     /// The reason why it must not get a new process; nil if it may.
     ///
     /// Under its old identity, an empty member could vote for a leader that lacks acknowledged writes.
-    func obstacleToStarting(isForced: Bool) -> PlanRefusal? {
+    func obstacleToStarting(isForced: Bool) -> PlanRefusal.Reason? {
         if self.lacksData { return .loss }
         return self.hasUnfitRelease && !isForced ? .unfitRelease(member: self.name) : nil
     }

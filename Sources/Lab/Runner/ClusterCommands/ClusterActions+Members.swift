@@ -29,9 +29,10 @@ extension ClusterActions {
         // An apiserver needs its member until it has shut down.
         let components = (cluster?.componentNames ?? []).reversed().filter(names.contains)
         let ordered = components + names.filter { !components.contains($0) }
-        try await self.askingIfNeeded(to: "Stop") { hasConsent in
+        let goal = ClusterGoal.stop(ordered, hasConsent: self.mayEndQuorum)
+        try await self.askingIfNeeded(to: "Stop", goal) { goal in
             try await self.withControl { control in
-                try await control.reach(.stop(ordered, hasConsent: hasConsent))
+                try await control.reach(goal)
                 for host in control.units.hosts { try await host.installer.noteStop(of: names) }
             }
         }
@@ -48,15 +49,14 @@ extension ClusterActions {
         let client = try await self.directory.runningClient()
         let cluster = try self.directory.cluster()
         let names = try await client.processes(meantBy: targets, in: cluster)
-        guard self.checksRestart(of: names, in: cluster) else {
-            try await StartedMembers(names, of: client).restart().forEach(note)
-            return try await Self.rows(names, of: client)
-        }
-        try await self.askingIfNeeded(to: "Restart") { hasConsent in
-            let downtime: ClusterGoal.Downtime = hasConsent ? .ifUnavoidable : .afterConsent
+        let goal = try await self.goal(toRestart: names, in: cluster, isForced: isForced)
+        try await self.askingIfNeeded(to: "Restart", goal) { goal in
             try await self.withControl(note: note) { control in
-                try await control.reach(.restart(names, isForced ? .forced : downtime)) { step in
-                    try await self.restart(step, with: control, isForced: isForced)
+                _ = try await control.reach(goal) { step in
+                    guard case .restartUnchecked = goal else {
+                        return try await self.restart(step, with: control, isForced: isForced)
+                    }
+                    try await StartedMembers([step.member], of: client).restart().forEach(note)
                 }
             }
         }
@@ -64,8 +64,20 @@ extension ClusterActions {
     }
 
     /// Restarts of a lab cluster, and of other processes than members, happen as they are asked for.
-    func checksRestart(of names: [String], in cluster: ResolvedCluster?) -> Bool {
-        self.directory.isInstalled && names.allSatisfy { cluster?[$0] != nil }
+    func goal(
+        toRestart names: [String],
+        in cluster: ResolvedCluster?,
+        isForced: Bool
+    ) async throws -> ClusterGoal {
+        if self.directory.isInstalled, names.allSatisfy({ cluster?[$0] != nil }) {
+            return .restart(names, isForced ? .forced : .afterConsent)
+        }
+        // All are known before any is touched.
+        let known = try await self.directory.client.status().processes.map(\.member)
+        if let unknown = names.first(where: { !known.contains($0) }) {
+            throw LaunchError.unknownMember(unknown, known: known)
+        }
+        return .restartUnchecked(names)
     }
 
     /// A member goes to another store through an upgrade, which prepares it.
@@ -85,22 +97,24 @@ extension ClusterActions {
     }
 
     /// Ending the quorum of an installed cluster needs its name or the user's consent.
-    ///
+    private var mayEndQuorum: Bool { self.isClusterNamed || !self.directory.isInstalled }
+
     /// The question comes between two attempts, so that it holds no lock.
     private func askingIfNeeded(
         to verb: String,
-        _ attempt: (_ hasConsent: Bool) async throws -> Void
+        _ goal: ClusterGoal,
+        _ attempt: (ClusterGoal) async throws -> Void
     ) async throws {
-        do {
-            try await attempt(self.isClusterNamed || !self.directory.isInstalled)
-        } catch let need as ConsentNeeded {
+        do { try await attempt(goal) } catch let need as ConsentNeeded {
             guard let cluster = try self.directory.cluster() else { return }
             let members = need.members.joined(separator: ", ")
-            try self.consent.require(
-                "\(verb) \(members), which leaves the installed cluster \(cluster.name) without a quorum",
-                on: cluster
-            )
-            try await attempt(true)
+            if !self.mayEndQuorum {
+                try self.consent.require(
+                    "\(verb) \(members), which leaves the installed cluster \(cluster.name) without a quorum",
+                    on: cluster
+                )
+            }
+            for goal in need.goals { try await attempt(goal) }
         }
     }
 

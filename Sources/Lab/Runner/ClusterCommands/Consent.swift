@@ -42,7 +42,8 @@ package struct Consent: Sendable {
             )
         }
         if case .member(let name)? = fault.survivor {
-            risks.append("lose the writes that \(name) lacks")
+            let newer = fault.isForced ? ", even if another member has them" : ""
+            risks.append("lose the writes that \(name) lacks\(newer)")
         } else if fault.survivor != nil {
             risks.append("lose the writes that the chosen member lacks")
         }

@@ -18,6 +18,7 @@ struct ProcessControl {
     var announcesStarts = false
     /// The alarms from before a change of settings, any other of which fails it; nil to ignore alarms.
     var knownAlarms: [String]?
+    var logs = SurvivorLogs()
 
     private var client: ControlClient { self.directory.client }
     private var cluster: ResolvedCluster { self.units.cluster }
@@ -58,7 +59,7 @@ struct ProcessControl {
     ) async throws {
         let reconciler = Reconciler(
             in: self.directory,
-            observe: { self.units.observation(with: try await self.client.status()) },
+            observe: { self.observation(with: try await self.client.status()) },
             perform: perform
         )
         do { try await reconciler.reach(goal) } catch let refusal as PlanRefusal {
@@ -69,7 +70,7 @@ struct ProcessControl {
     /// The steps towards some goals, and the error with which they would end.
     func plan(_ goals: [ClusterGoal]) async throws -> ChangePlan {
         let status = try await self.client.status()
-        let plan = Plan(towards: goals, from: self.units.observation(with: status))
+        let plan = Plan(towards: goals, from: self.observation(with: status))
         let phrases = plan.steps.map { step in
             guard case .restart(let restart) = step, self.cluster[restart.member]?.nextStore != nil
             else {
@@ -80,6 +81,20 @@ struct ProcessControl {
         var result = ChangePlan(of: self.cluster.name, phrases)
         result.refusal = plan.refusal.map { self.error(for: $0, in: status) }
         return result
+    }
+
+    /// The same control, after it has read the members' logs if the goal depends on them.
+    func readingLogs(for goal: ClusterGoal) async throws -> ProcessControl {
+        var control = self
+        control.logs = try await SnapshotFromFiles(of: self.cluster, in: self.directory)
+            .logs(neededFor: goal, in: self.observation(with: self.client.status()))
+        return control
+    }
+
+    private func observation(with status: ClusterStatus) -> ObservedCluster {
+        var observation = self.units.observation(with: status)
+        self.logs.add(to: &observation)
+        return observation
     }
 
     private func start(_ names: [String], awaitsService: Bool) async throws {
@@ -175,11 +190,11 @@ struct ProcessControl {
             try await host.revertUnit(of: name)
         else { return false }
         self.progress("giving \(name) its old settings back")
-        try await self.client.send(.restart(members: [name]))
+        try await self.reach(.restartUnchecked([name]))
         // Only a new supervisor finds a member at its old client URL.
         try await self.directory.detachSupervisor()
-        let client = try await self.directory.runningClient()
-        return (try? await StartedMembers([name], of: client).start(within: self.timeout)) != nil
+        _ = try await self.directory.runningClient()
+        return (try? await self.reach(.start([name]))) != nil
     }
 
     /// Otherwise the next start of a stopped cluster would give all members the flags with which one has failed.
@@ -195,15 +210,18 @@ struct ProcessControl {
     }
 
     private func error(for refusal: PlanRefusal, in status: ClusterStatus) -> any Error {
-        switch refusal {
-        case .loss: return ControlError(self.units.loss(in: status) ?? "")
+        switch refusal.reason {
+        case .loss:
+            let loss = self.units.loss(in: status, remedy: refusal.remedy)
+            return ControlError(loss ?? self.cluster.text(of: refusal))
         case .unfitRelease(let name):
             return ControlError(self.units.releaseObstacle(to: name, in: status) ?? "")
-        case .needsConsent(let names): return ConsentNeeded(members: names)
-        case .absentVoter, .secondCluster, .unrecordedQuorum, .lostHosts, .newerWrites:
-            let reason = self.cluster.text(of: refusal, in: self.units.observation(with: status))
-            guard case .newerWrites = refusal else { return ControlError(reason) }
-            return ControlError("\(reason); use --force to skip this check")
+        case .needsConsent(let names):
+            return ConsentNeeded(members: names, goals: refusal.remedy?.goals ?? [])
+        case .absentVoter, .secondCluster, .unrecordedQuorum, .lostHosts, .newerLog:
+            return ControlError(self.cluster.text(of: refusal))
+        case .newerWrites:
+            return ControlError("\(self.cluster.text(of: refusal)); use --force to skip this check")
         case .quorum(let name, let shortfall):
             if let cause = status.cannotSee {
                 return self.refusal(toRestart: name, "the lab \(cause)")
@@ -211,7 +229,8 @@ struct ProcessControl {
             let unknown = status.unknownMembers?.first { !$0.isLearner }
             let remedy =
                 unknown?.text(in: self.cluster, self.units.observation(with: status))
-                ?? "start the others with tern up \(self.cluster.name), or heal their faults"
+                ?? refusal.remedy.map { "\(self.cluster.advice(for: $0)), or heal their faults" }
+                ?? "add a member first"
             return self.refusal(
                 toRestart: name,
                 "only \(shortfall.available) of \(shortfall.voters) voters would serve; \(remedy)"
@@ -230,6 +249,8 @@ struct ProcessControl {
 /// A goal would leave a cluster without its quorum, and nobody has agreed to that.
 struct ConsentNeeded: Error {
     let members: [String]
+    /// What to reach once somebody has.
+    let goals: [ClusterGoal]
 }
 
 /// A member has failed with new settings, and has its old ones back.

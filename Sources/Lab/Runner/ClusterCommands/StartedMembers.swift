@@ -1,4 +1,3 @@
-import Launchers
 import Faults
 package import Supervision
 
@@ -30,11 +29,6 @@ package struct StartedMembers: Sendable {
     package func restart(
         within limit: Duration = ClusterReadiness.usualLimit
     ) async throws -> [String] {
-        // All are known before any is touched.
-        let known = try await self.client.status().processes.map(\.member)
-        if let unknown = self.names.first(where: { !known.contains($0) }) {
-            throw LaunchError.unknownMember(unknown, known: known)
-        }
         var notes: [String] = []
         for name in self.names {
             try await self.client.send(.restart(members: [name]))

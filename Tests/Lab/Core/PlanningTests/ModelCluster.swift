@@ -25,6 +25,9 @@ struct ModelCluster {
         var isOutdated = false
         var hasUnfitRelease = false
         var wasStopped = false
+        /// The number of writes in its log.
+        var writes: UInt64 = 0
+        var hasReadableLog = true
 
         var votes: Bool { self.isRunning && !self.isIsolated }
         var isReachable: Bool { self.isPoweredOn && self.hasSSH }
@@ -106,8 +109,13 @@ struct ModelCluster {
         for name in names { self.change(name) { if $0.isReachable { $0.record = record } } }
     }
 
+    /// With a quorum, a client also writes.
     mutating func elect() {
         guard self.hasQuorum else { return self.leader = nil }
+        let writes = (self.members.map(\.writes).max() ?? 0) + 1
+        for index in self.members.indices where self.members[index].votes {
+            self.members[index].writes = writes
+        }
         guard self.leader.flatMap({ self[$0]?.votes }) != true else { return }
         self.leader = self.members.first(where: \.votes)?.name
         self.elections += 1
@@ -143,6 +151,21 @@ struct ModelCluster {
             unrecordedVoters: self.strangers.map { $0 == .neverStarted ? .down : .unknown }
                 + (known.contains(where: \.answers) ? others : [])
         )
+    }
+
+    /// Adds what the lab reads in the members' files.
+    func addLogs(to observation: inout ObservedCluster) {
+        for real in self.hosts where real.isReachable && real.hasData && real.hasReadableLog {
+            observation.change([real.name]) { $0.lastEntry = .init(term: 1, index: real.writes) }
+        }
+    }
+
+    /// The member that the lab can reach, and that has writes which all of these lack.
+    func newerCopy(than names: [String], among known: [String]) -> String? {
+        let writes = self.hosts.filter { names.contains($0.name) }.map(\.writes).max() ?? 0
+        return self.members.first {
+            known.contains($0.name) && $0.isReachable && $0.hasData && $0.writes > writes
+        }?.name
     }
 
     mutating func start(_ name: String, isForced: Bool) throws(Violation) {
@@ -211,6 +234,9 @@ struct ModelCluster {
             guard isForced || !self.hasQuorum else {
                 throw Violation(description: "the restore from \(names) gave up a quorum")
             }
+            if !isForced, let newer = self.newerCopy(than: names, among: kept) {
+                throw Violation(description: "the restore from \(names) lost writes of \(newer)")
+            }
         }
         guard isForced || !self.isQuorum(withMembers: 0) else {
             throw Violation(description: "the voters added by hand go on as a second cluster")
@@ -241,7 +267,7 @@ struct ModelCluster {
 
     mutating func suffer(by random: inout SeededRandom) {
         let name = self.hosts[random.below(self.hosts.count)].name
-        switch random.below(13) {
+        switch random.below(14) {
         case 0: self.change(name) { $0.isRunning = false }
         case 1: self.change(name) { ($0.isRunning, $0.hasData) = (false, false) }
         case 2: self.change(name) { ($0.isRunning, $0.isPoweredOn) = (false, false) }
@@ -254,6 +280,7 @@ struct ModelCluster {
         case 9 where self.mayAddStranger:
             self.strangers += Array(repeating: .running, count: 1 + random.below(2))
         case 10 where self.strangers.contains(.running): self.stopStrangers()
+        case 11: self.change(name) { $0.hasReadableLog.toggle() }
         default:
             self.hasBadSettings = random.chance(0.3)
             for index in self.members.indices { self.members[index].isOutdated = true }

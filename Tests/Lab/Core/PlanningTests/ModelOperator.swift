@@ -47,9 +47,10 @@ struct ModelOperator {
     mutating func run(_ goal: ClusterGoal) throws(Violation) -> PlanRefusal? {
         self.steps = []
         while self.changesLeft > 0 {
-            switch Planner.next(towards: goal, in: self.observation, after: self.steps)
-                .withoutWaiting
-            {
+            var seen = self.observation
+            let first = Planner.next(towards: goal, in: seen, after: self.steps)
+            if case .newerLog? = first.refusal?.reason { self.cluster.addLogs(to: &seen) }
+            switch Planner.next(towards: goal, in: seen, after: self.steps).withoutWaiting {
             case .done: return nil
             case .wait: throw Violation(description: "a wait has no end")
             case .refuse(let refusal): return refusal
@@ -110,16 +111,33 @@ struct ModelOperator {
         try self.cluster.stop(name, mayEndQuorum: self.permitsOutage(goal))
         guard self.changesLeft > 0 else { return }
         self.changesLeft -= 1
-        let isForced = if case .restart(_, .forced) = goal { true } else { false }
+        let isForced =
+            switch goal {
+            case .restart(_, .forced), .restartUnchecked: true
+            default: false
+            }
         try self.cluster.start(name, isForced: isForced)
         guard self.cluster[name]?.isRunning == false else { return }
         // The command ends with this failure.
-        self.changesLeft = 0
+        defer { self.changesLeft = 0 }
+        if case .restartUnchecked = goal { return }
         if restart.revertsOnFailure {
-            self.cluster.change(name) { ($0.isRunning, $0.isOutdated) = (true, true) }
+            try self.revert(name)
         } else if before?.settings == .outdated, before?.service.serves == true {
             throw Violation(description: "\(name) stays down with its new settings")
         }
+    }
+
+    /// Starts a member with its former unit.
+    private mutating func revert(_ name: String) throws(Violation) {
+        var former = self
+        (former.changesLeft, former.cluster.hasBadSettings) = (.max, false)
+        former.cluster.change(name) { $0.hasUnfitRelease = false }
+        try former.run(.restartUnchecked([name]))
+        guard former.cluster[name]?.isRunning == true else {
+            throw Violation(description: "\(name) stays down with its old settings")
+        }
+        self.cluster.change(name) { ($0.isRunning, $0.isOutdated) = (true, true) }
     }
 
     private mutating func publish(_ names: [String]) {
@@ -130,7 +148,7 @@ struct ModelOperator {
 
     private func permitsOutage(_ goal: ClusterGoal) -> Bool {
         switch goal {
-        case .stopAll, .stop(_, hasConsent: true), .restart(_, .forced): true
+        case .stopAll, .stop(_, hasConsent: true), .restart(_, .forced), .restartUnchecked: true
         case .restart(_, .ifUnavoidable): self.record.names.count < 3
         default: false
         }
@@ -146,7 +164,9 @@ struct ModelOperator {
             .replace(name),
         ]
         let downtimes: [ClusterGoal.Downtime] = [.never, .afterConsent, .ifUnavoidable, .forced]
+        let move = ClusterGoal.movingPeers(names, changesScheme: false, in: self.observation)
         let goals: [ClusterGoal] = [
+            .restartUnchecked(names), move ?? .stopAll,
             .startAll(includingStopped: true), .startAll(includingStopped: false), .start(names),
             .stop(names, hasConsent: random.chance(0.2)), .stopAll,
             .restart(names, downtimes[random.below(4)]), .restart(names, .never),
@@ -158,22 +178,31 @@ struct ModelOperator {
             ),
         ]
         self.changesLeft = random.chance(0.3) ? 1 + random.below(4) : .max
-        guard try self.run(goals[random.below(goals.count)]) == .loss else { return }
-        // A copy follows the advice, so that the sequence goes on with the loss.
+        guard let refusal = try self.run(goals[random.below(goals.count)]) else { return }
+        // A copy follows the advice, so that the sequence goes on with the obstacle.
         var copy = self
-        try copy.followAtOnce()
+        try copy.followAtOnce(refusal)
         if random.chance(0.3) { self = copy }
     }
 
-    /// Follows the advice for a loss in the state that prints it.
-    private mutating func followAtOnce() throws(Violation) {
+    /// Follows the remedy of a refusal in the state that prints it.
+    private mutating func followAtOnce(_ refusal: PlanRefusal) throws(Violation) {
         let members = self.cluster.members
         // The advice for a silent host is only for a permanent loss.
         guard Set(members.map(\.name)) == Set(self.record.names),
             members.allSatisfy({ $0.isReachable || $0.answers || !$0.isRunning })
         else { return }
         self.changesLeft = .max
-        try self.follow(.forLoss(in: self.observation))
+        switch refusal.reason {
+        case .loss, .newerLog: return try self.follow(refusal.remedy)
+        default: break
+        }
+        // Such a remedy ends one obstacle, and the next refusal has its own.
+        guard let remedy = refusal.remedy else { return }
+        try self.prepare(for: remedy)
+        for goal in remedy.goals where try self.run(goal)?.reason == refusal.reason {
+            throw Violation(description: "\(remedy) does not end \(refusal.reason)")
+        }
     }
 
     /// Heals the network, corrects the file and the record, and then follows all advice until `tern up` succeeds.
@@ -187,12 +216,12 @@ struct ModelOperator {
             self.changesLeft = .max
             let refusal = try self.run(.startAll(includingStopped: true))
             let seen = self.observation
-            if case .unfitRelease(let name) = refusal {
+            if case .unfitRelease(let name)? = refusal?.reason {
                 self.cluster.change(name) { $0.hasUnfitRelease = false }
             } else if !self.cluster.strangers.isEmpty, self.cluster.removeStrangers() {
                 continue
-            } else if refusal == .loss {
-                try self.follow(.forLoss(in: seen))
+            } else if let refusal {
+                try self.follow(refusal.remedy)
             } else if !seen.canRemoveUnrecordedVoters {
                 try self.follow(.withoutQuorum(in: seen))
             } else if self.cluster.hasQuorum, self.cluster.members.allSatisfy(\.isRunning) {
@@ -202,41 +231,42 @@ struct ModelOperator {
         throw Violation(description: "no advice leads to a healthy cluster")
     }
 
-    /// Throws if the planner or the store refuses it, or if it loses more than it must.
-    private mutating func follow(_ remedy: Remedy, isForced: Bool = false) throws(Violation) {
-        func removals(of names: [String]) -> [ClusterGoal] {
-            names.map { .changeMembers(.remove($0), isForced: false) }
-        }
-        let hasLostHost = self.cluster.members.contains { !$0.isReachable }
-        let copies = self.cluster.members.filter { $0.hasData && $0.isReachable }.map(\.name)
-        let goals: [ClusterGoal]
-        switch remedy {
-        case .remove(let names) where names.contains(where: { self.cluster[$0]?.answers == true }):
-            throw Violation(description: "\(remedy) removes a member that answers")
-        case .forceNewCluster where self.cluster.hasQuorum, .restoreBackup where !copies.isEmpty:
-            throw Violation(description: "\(remedy) loses more than it must")
-        case .forceNewCluster(let names, _) where !copies.allSatisfy(names.contains):
-            throw Violation(description: "\(remedy) leaves out a copy, which may be the newest")
-        case .remove(let names): goals = removals(of: names)
-        case .replace(let name, let others):
-            goals = removals(of: others) + [.changeMembers(.replace(name), isForced: false)]
-        case .forceNewCluster(let names, let dropsLostHosts):
-            goals = [.restore(.survivors(names), isForced: dropsLostHosts || isForced)]
-        // The refusal without --force names that option.
-        case .restoreBackup: goals = [.restore(.backup, isForced: hasLostHost || isForced)]
+    private mutating func prepare(for remedy: Remedy) throws(Violation) {
+        switch remedy.preparation {
+        case nil: break
+        case .stopUnrecordedVoters: self.cluster.stopStrangers()
         case .removeUnrecordedVoters:
-            if self.cluster.removeStrangers() { return }
-            throw Violation(description: "\(remedy) fails")
-        case .stopUnrecordedVoters(let next):
-            self.cluster.stopStrangers()
-            return try self.follow(next, isForced: true)
+            if !self.cluster.removeStrangers() { throw Violation(description: "\(remedy) fails") }
         }
-        for goal in goals {
+    }
+
+    private func checkLosesLeast(_ goal: ClusterGoal) throws(Violation) {
+        let hasCopy = self.cluster.members.contains { $0.hasData && $0.isReachable }
+        switch goal {
+        case .changeMembers(.remove(let name), _) where self.cluster[name]?.answers == true:
+            throw Violation(description: "\(goal) removes a member that answers")
+        case .restore(.survivors, _) where self.cluster.hasQuorum,
+            .restore(.backup, _) where hasCopy:
+            throw Violation(description: "\(goal) loses more than it must")
+        case .restore(.survivors(let names), _)
+        where self.cluster.newerCopy(than: names, among: self.record.names) != nil:
+            throw Violation(description: "\(goal) leaves out the newest copy")
+        default: break
+        }
+    }
+
+    /// Throws if the planner or the store refuses it, or if it loses more than it must.
+    private mutating func follow(_ remedy: Remedy) throws(Violation) {
+        try self.prepare(for: remedy)
+        for goal in remedy.goals { try self.checkLosesLeast(goal) }
+        for goal in remedy.goals {
             // The refusal then names the member, which a start or a repair of the network brings back.
             let hasAbsentMember = self.cluster.members.contains {
                 $0.hasData && $0.isPoweredOn && !($0.votes && $0.answers)
             }
-            switch try self.run(goal) {
+            switch try self.run(goal)?.reason {
+            // That refusal says to put the program back.
+            case .unfitRelease?: return
             case .quorum? where hasAbsentMember, .absentVoter? where hasAbsentMember: return
             case let refusal?:
                 throw Violation(description: "\(remedy) is refused with \(refusal)")

@@ -11,9 +11,10 @@ import Testing
     @Test func `a replacement waits for the start of the stopped voters`() {
         var cluster = ObservedCluster(["n1", "n2", "n3"].map { ObservedCluster.Member($0) })
         cluster.change(["n1"]) { ($0.process, $0.service, $0.lacksData) = (.absent, .down, true) }
-        #expect(Remedy.forLoss(in: cluster)?.membersToStart(in: cluster) == [])
+        let replacement = ClusterGoal.changeMembers(.replace("n1"), isForced: false)
+        #expect(Remedy.forLoss(in: cluster)?.goals == [replacement])
         cluster.change(["n3"]) { ($0.process, $0.service) = (.absent, .down) }
-        #expect(Remedy.forLoss(in: cluster)?.membersToStart(in: cluster) == ["n3"])
+        #expect(Remedy.forLoss(in: cluster)?.goals == [.start(["n3"]), replacement])
     }
 
     @Test func `random commands and accidents break no rule, and the advice repairs the cluster`() {
@@ -37,9 +38,11 @@ import Testing
         func decision(_ change: MembershipChange) -> Decision {
             Planner.next(towards: .changeMembers(change, isForced: false), in: cluster, after: [])
         }
-        #expect(decision(.remove("n1")) == .refuse(.loss))
-        #expect(decision(.replace("n1")) == .refuse(.loss))
-        #expect(Remedy.forLoss(in: cluster) == .replace("n2", afterRemoving: []))
+        #expect(decision(.remove("n1")).refusal?.reason == .loss)
+        #expect(decision(.replace("n1")).refusal?.reason == .loss)
+        #expect(
+            Remedy.forLoss(in: cluster) == Remedy([.changeMembers(.replace("n2"), isForced: false)])
+        )
         #expect(decision(.replace("n2")) == .perform(.changeMembers(.replace("n2"))))
     }
 
@@ -54,22 +57,24 @@ import Testing
         }
         #expect(decision() == .perform(.stop(["n2"])))
         cluster.change("n3") { $0.isHidden = true }
-        #expect(decision() == .wait(otherwise: .refuse(.needsConsent(["n2"]))))
+        let waiting = decision()
         cluster.change("n3") { $0.isRunning = false }
-        #expect(decision() == .refuse(.needsConsent(["n2"])))
+        #expect(waiting == .wait(otherwise: decision()))
+        #expect(decision().refusal?.reason == .needsConsent(["n2"]))
+        #expect(decision().refusal?.remedy?.goals == [.stop(["n2"], hasConsent: true)])
     }
 
     @Test(arguments: [
-        (ClusterGoal.Downtime.never, [String](), PlanRefusal?.none),
+        (ClusterGoal.Downtime.never, [String](), PlanRefusal.Reason?.none),
         (.afterConsent, [], .needsConsent(["n2", "n1"])), (.ifUnavoidable, ["n2", "n1"], nil),
     ])
     func `the goal decides about a member of two`(
         downtime: ClusterGoal.Downtime,
         expected: [String],
-        refusal: PlanRefusal?
+        refusal: PlanRefusal.Reason?
     ) throws {
         var user = ModelOperator(ModelCluster(size: 2))
-        #expect(try user.run(.restart(["n1", "n2"], downtime)) == refusal)
+        #expect(try user.run(.restart(["n1", "n2"], downtime))?.reason == refusal)
         #expect(self.restarted(by: user) == expected)
     }
 
@@ -109,7 +114,10 @@ import Testing
             let names = cluster.members.map(\.name).filter { _ in random.chance(0.7) }
             let plan = Plan(towards: [.restart(names, .afterConsent)], from: cluster.observation)
             var user = ModelOperator(cluster)
-            #expect(try user.run(.restart(names, .afterConsent)) == plan.refusal, "seed \(seed)")
+            #expect(
+                try user.run(.restart(names, .afterConsent))?.reason == plan.refusal?.reason,
+                "seed \(seed)"
+            )
             let planned = plan.steps.compactMap {
                 if case .restart(let step) = $0 { step.member } else { nil }
             }
@@ -175,8 +183,8 @@ import Testing
     @Test(arguments: [RestoreSource.backup, .allMembers, .survivors(["n1"])])
     func `no restore leaves a quorum of voters that were added by hand`(source: RestoreSource) {
         var cluster = ModelCluster(size: 1).observation
-        func refusal(isForced: Bool) -> PlanRefusal? {
-            Plan(towards: [.restore(source, isForced: isForced)], from: cluster).refusal
+        func refusal(isForced: Bool) -> PlanRefusal.Reason? {
+            Plan(towards: [.restore(source, isForced: isForced)], from: cluster).refusal?.reason
         }
         cluster.unrecordedVoters = [.unknown, .unknown]
         #expect(refusal(isForced: false) == .unrecordedQuorum)
@@ -193,8 +201,52 @@ import Testing
             cluster.change([names[1]]) { $0.logIndex = 0 }
             #expect(
                 Remedy.forLoss(in: cluster)
-                    == .forceNewCluster(survivors: names, dropsLostHosts: false)
+                    == Remedy([.restore(.survivors(names), isForced: false)])
             )
         }
+    }
+
+    @Test(arguments: [false, true])
+    func `a stale survivor is refused, and the remedy is the newest`(areHostsLost: Bool) {
+        var cluster = ModelCluster(size: 5).observation
+        cluster.change(["n1", "n2", "n3"]) {
+            ($0.lacksData, $0.isHostReachable) = (!areHostsLost, !areHostsLost)
+            $0.service = areHostsLost ? .unknown : .down
+        }
+        cluster.change(["n4", "n5"]) { $0.service = .leaderless }
+        func refusal(_ name: String, isForced: Bool = false) -> PlanRefusal? {
+            Plan(towards: [.restore(.survivors([name]), isForced: isForced)], from: cluster).refusal
+        }
+        #expect(refusal("n4")?.reason == .newerLog(member: "n5", isCertain: false))
+        // The longer log is not the newer one.
+        cluster.change(["n4"]) { $0.lastEntry = .init(term: 2, index: 9) }
+        cluster.change(["n5"]) { $0.lastEntry = .init(term: 3, index: 8) }
+        #expect(refusal("n4")?.reason == .newerLog(member: "n5", isCertain: true))
+        let newest = ClusterGoal.restore(.survivors(["n5"]), isForced: areHostsLost)
+        #expect(refusal("n4")?.remedy?.goals == [newest])
+        #expect(refusal("n5", isForced: areHostsLost) == nil)
+        #expect(refusal("n4", isForced: true) == nil)
+    }
+
+    @Test func `an unchecked restart keeps its order, and needs no quorum`() throws {
+        var user = ModelOperator(ModelCluster(size: 3))
+        user.cluster.change("n3") { $0.isRunning = false }
+        #expect(try user.run(.restartUnchecked(["n1", "n3", "n2"])) == nil)
+        #expect(self.restarted(by: user) == ["n1", "n3", "n2"])
+    }
+
+    @Test func `new peer URLs need a rebuild only if no order keeps the quorum`() {
+        var cluster = ModelCluster(size: 3).observation
+        func goal(_ names: [String], changesScheme: Bool = false) -> ClusterGoal? {
+            .movingPeers(names, changesScheme: changesScheme, in: cluster)
+        }
+        let rebuild = ClusterGoal.restore(.allMembers, isForced: false)
+        #expect(goal(["n1"]) == .restart(["n1"], .ifUnavoidable))
+        #expect(goal(["n1"], changesScheme: true) == rebuild)
+        cluster.change(["n3"]) { ($0.process, $0.service) = (.absent, .down) }
+        #expect(goal(["n1"]) == rebuild)
+        #expect(goal(["n1", "n3"]) == .restart(["n1", "n3"], .ifUnavoidable))
+        cluster.change(["n1", "n2"]) { $0.service = .unknown }
+        #expect(goal(["n1"]) == nil)
     }
 }

@@ -33,11 +33,15 @@ extension FaultKind {
 
     public static let forceNewCluster: FaultKind = FaultKind(
         "force-new-cluster",
-        operands: .member,
+        operands: FaultOperands(
+            "TARGET",
+            "One member: its name, or @leader or @any for a running one. On an installed cluster, its name, or @all for the one with the newest data."
+        ),
         options: [
             FaultOption(
                 name: "force",
-                help: "Proceed even if the other members have a quorum without it."
+                help:
+                    "Proceed even if the other members have a quorum or newer data, or their hosts cannot be reached."
             )
         ],
         traits: [.restartsMembers, .discardsData, .rejoins, .startsEpoch],
@@ -48,7 +52,8 @@ extension FaultKind {
         summary: "Recover from a lost quorum with the data of one member.",
         details: """
             All members stop, and this one is started once with --force-new-cluster. The others lose their data \
-            and join it one at a time. Writes that had not reached this member are lost.
+            and join it one at a time. Writes that had not reached this member are lost. An installed \
+            cluster is restored from a copy of the member's files instead, and keeps the old data.
             """
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")

@@ -21,7 +21,7 @@ extension ClusterActions {
     package func planStop(_ targets: [String]) async throws -> ChangePlan {
         try await self.planning { client, control in
             let names = try await client.processes(meantBy: targets, in: control.units.cluster)
-            return try await control.plan { .stop(names, hasConsent: $0) }
+            return try await control.planWithConsent(.stop(names, hasConsent: false))
         }
     }
 
@@ -29,12 +29,8 @@ extension ClusterActions {
         try await self.planning { client, control in
             let cluster = control.units.cluster
             let names = try await client.processes(meantBy: targets, in: cluster)
-            guard self.checksRestart(of: names, in: cluster) else {
-                return ChangePlan(of: cluster.name, names.map { "restart \($0)" })
-            }
-            return try await control.plan {
-                .restart(names, isForced ? .forced : $0 ? .ifUnavoidable : .afterConsent)
-            }
+            let goal = try await self.goal(toRestart: names, in: cluster, isForced: isForced)
+            return try await control.planWithConsent(goal)
         }
     }
 
@@ -43,7 +39,8 @@ extension ClusterActions {
         if let survivor = fault.survivor, self.directory.isInstalled {
             return try await self.planning { _, control in
                 let source = try Rebuild.source(survivor, in: control.units)
-                return try await control.plan([.restore(source, isForced: fault.isForced)])
+                let goal = ClusterGoal.restore(source, isForced: fault.isForced)
+                return try await control.readingLogs(for: goal).plan([goal])
             }
         }
         let (steps, members) = try await self.directory.looking(request.plan(of:))
@@ -67,10 +64,10 @@ extension ClusterActions {
 
 extension ProcessControl {
     /// The plan of a goal with consent, which says if that is needed.
-    fileprivate func plan(_ goal: (_ hasConsent: Bool) -> ClusterGoal) async throws -> ChangePlan {
-        let careful = try await self.plan([goal(false)])
-        guard careful.refusal is ConsentNeeded else { return careful }
-        var plan = try await self.plan([goal(true)])
+    fileprivate func planWithConsent(_ goal: ClusterGoal) async throws -> ChangePlan {
+        let careful = try await self.plan([goal])
+        guard let need = careful.refusal as? ConsentNeeded else { return careful }
+        var plan = try await self.plan(need.goals)
         plan.steps = plan.steps.map { "\($0), which leaves no quorum" }
         return plan
     }

@@ -132,7 +132,7 @@ struct UnitHandOver: Sendable {
     }
 
     private func error(for refusal: PlanRefusal) -> any Error {
-        guard case .quorum(let name, let shortfall) = refusal else { return refusal }
+        guard case .quorum(let name, let shortfall) = refusal.reason else { return refusal }
         return ControlError(
             "only \(shortfall.available) of \(shortfall.voters) voters would serve the lab, so \(name) was not stopped; repair"
                 + " the others and run the command again, or give up with tern units uninstall \(self.cluster.name) --hand-back --force"

@@ -76,7 +76,7 @@ struct Convergence: Sendable {
             throw ControlError(
                 isRunning
                     ? "\(pending.fault) is in progress; retry when it has finished"
-                    : "\(pending.fault) has failed; remove the cause and retry, or \(units.cluster.advice(for: .restoreBackup))"
+                    : "\(pending.fault) has failed; remove the cause and retry, or \(units.cluster.advice(toReach: .restore(.backup, isForced: false)))"
             )
         }
         if let unknown = units.hosts.first(where: { $0.failure != nil && !$0.isLost }) {

@@ -43,7 +43,8 @@ struct Rebuild: Sendable {
             if case .survivors(let names) = source { names.contains(member.name) } else { true }
         }
         var record: FaultRecord?
-        try await control.reconcile(.restore(source, isForced: isForced)) { _ in
+        let goal = ClusterGoal.restore(source, isForced: isForced)
+        try await control.readingLogs(for: goal).reconcile(goal) { _ in
             record = try await self.run(from: sources, of: units, isForced: isForced)
         }
         guard let record else { preconditionFailure("a restore ended without a step") }

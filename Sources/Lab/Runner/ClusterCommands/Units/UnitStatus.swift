@@ -91,17 +91,21 @@ struct UnitStatus: Sendable {
 
     /// A sentence about the members that cannot be started, with a remedy; nil if there are none.
     func loss(in status: ClusterStatus) -> String? {
+        self.loss(in: status, remedy: .forLoss(in: self.observation(with: status)))
+    }
+
+    func loss(in status: ClusterStatus, remedy: Remedy?) -> String? {
         let (empty, lost) = (self.membersWithoutData, self.lostMembers)
         let observation = self.observation(with: status)
         let missing = "the data of \(empty.joined(separator: ", ")) is missing"
         if !lost.isEmpty {
             let hosts = Set(lost.map(\.host)).sorted()
-            let advice = self.cluster.adviceForLostHosts(in: observation)
+            let advice = self.cluster.adviceForLostHosts(in: observation, remedy: remedy)
             let more = empty.isEmpty ? "" : ", and \(missing)"
             return "cannot reach \(hosts.joined(separator: ", "))\(more); \(advice)"
         }
         guard !empty.isEmpty else { return nil }
-        let advice = self.cluster.advice(for: .forLoss(in: observation), in: observation)
+        let advice = self.cluster.advice(for: remedy)
         return "\(missing); mount its disk, correct its place in the cluster file, or \(advice)"
     }
 

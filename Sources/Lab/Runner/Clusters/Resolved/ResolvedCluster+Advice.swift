@@ -34,20 +34,23 @@ extension ResolvedCluster {
 
     /// The way to go on without the hosts that cannot be reached, as a clause.
     package func adviceForLostHosts(in observation: ObservedCluster) -> String {
+        self.adviceForLostHosts(in: observation, remedy: .forLoss(in: observation))
+    }
+
+    package func adviceForLostHosts(in observation: ObservedCluster, remedy: Remedy?) -> String {
         let retry = "retry when ssh works again"
         let answering = observation.membersBeyondControl.joined(separator: ", ")
         let start =
             answering.isEmpty ? retry : "the lab still gets answers from \(answering), so \(retry)"
         guard self.hasBuiltInStore, !self.hasForeignUnits,
-            observation.members.contains(where: \.isLost),
-            let remedy = Remedy.forLoss(in: observation)
+            observation.members.contains(where: \.isLost), let remedy
         else { return start }
-        return "\(start). If the loss is permanent, \(self.advice(for: remedy, in: observation))"
+        return "\(start). If the loss is permanent, \(self.advice(for: remedy))"
     }
 
-    /// A clause with the cause of a refusal, as far as the observation has it.
-    package func text(of refusal: PlanRefusal, in observation: ObservedCluster) -> String {
-        switch refusal {
+    /// A clause with the cause of a refusal and its remedy.
+    package func text(of refusal: PlanRefusal) -> String {
+        switch refusal.reason {
         case .secondCluster(let name):
             return
                 "\(name) answers and ssh does not reach its host, so it could go on as a second cluster; retry when"
@@ -62,65 +65,82 @@ extension ResolvedCluster {
             let force =
                 ", or add --force to remove \(names.joined(separator: ", ")) and restore the other members"
             return "\(hosts) cannot be reached; retry when ssh works again"
-                + (names.count < self.members.count ? force : "")
+                + (refusal.remedy == nil ? "" : force)
         case .newerWrites:
             return "the members may have a quorum, and its latest writes could be lost"
-        case .loss:
+        case .newerLog(let name, let isCertain):
+            let cause =
+                isCertain
+                ? "\(name) has newer data, which would be lost"
+                : "the lab cannot compare the logs, and \(name) may have newer data, which would be lost"
             return
-                "a host or a member's data is missing; \(self.advice(for: .forLoss(in: observation), in: observation))"
+                "\(cause); \(self.advice(for: refusal.remedy)). To give up the data of \(name), add --force"
+        case .loss:
+            return "a host or a member's data is missing; \(self.advice(for: refusal.remedy))"
         case .unfitRelease(let name): return "the release of \(name) does not fit the cluster"
         case .quorum, .needsConsent, .absentVoter: return "the cluster would lose its quorum"
         }
     }
 
-    /// The commands of a remedy, as a clause, with the start or the `--force` that they need in this state.
-    package func advice(for remedy: Remedy?, in observation: ObservedCluster) -> String {
-        let advice = self.advice(
-            for: remedy,
-            isForced: observation.members.contains(where: \.isLost)
-        )
-        let stopped = remedy?.membersToStart(in: observation) ?? []
-        guard !stopped.isEmpty else { return advice }
-        return
-            "start \(stopped.joined(separator: ", ")) with tern up \(self.name) and then \(advice)"
-    }
-
     /// The commands of a remedy, as a clause.
-    package func advice(for remedy: Remedy?, isForced: Bool = false) -> String {
-        var restore: String { self.advice(for: .restoreBackup, isForced: isForced) }
-        switch remedy {
-        case nil: return "retry when ssh works again"
-        case .remove(let names): return "run \(self.removal(of: names))"
-        case .replace(let name, let others):
-            let removal = others.isEmpty ? "" : "\(self.removal(of: others)), and then "
-            return "run \(removal)tern replace \(name) -c \(self.name)"
-        case .forceNewCluster(let survivors, let dropsLostHosts) where self.canForceNewCluster:
-            let options = "\(dropsLostHosts || isForced ? " --force" : "") -c \(self.name)"
-            guard survivors.count > 1, self.isInstalled == true else {
-                return
-                    "run tern force-new-cluster \(survivors[0])\(options), which loses only the writes that"
-                    + " \(survivors[0]) lacks. If its files are damaged, \(restore)"
-            }
-            return
-                "run tern force-new-cluster @all\(options), which loses only the writes that no remaining member"
-                + " has. If some files are damaged, name an intact member instead of @all, or \(restore)"
-        case .forceNewCluster(let survivors, _):
-            return "\(restore). You lose less if FILE comes from"
-                + " tern exec -c \(self.name) --member \(survivors[0]) -- ternctl snapshot save FILE"
+    package func advice(for remedy: Remedy?) -> String {
+        guard let remedy else { return "retry when ssh works again" }
+        let commands = remedy.goals.map(self.advice(toReach:)).joined(separator: " and then ")
+        switch remedy.preparation {
+        case nil: return commands
         case .removeUnrecordedVoters:
             return
                 "first remove the members that the lab did not add, as tern status \(self.name) says"
-        case .stopUnrecordedVoters(let next):
+        case .stopUnrecordedVoters:
             return
                 "stop the members that the lab did not add, after saving a snapshot of one as a backup if it"
-                + " serves. Then \(self.advice(for: next, isForced: true))"
-        case .restoreBackup:
+                + " serves. Then \(commands)"
+        }
+    }
+
+    /// The command for a goal, as a clause.
+    package func advice(toReach goal: ClusterGoal) -> String {
+        func run(_ words: [String], isForced: Bool = false) -> String {
+            "run tern \(words.joined(separator: " "))\(isForced ? " --force" : "") -c \(self.name)"
+        }
+        switch goal {
+        case .startAll: return "start the missing members with tern up \(self.name)"
+        case .start(let names):
+            return "start \(names.joined(separator: ", ")) with tern up \(self.name)"
+        case .stop(let names, _): return run(["stop"] + names)
+        case .stopAll: return "run tern down \(self.name)"
+        case .restart(let names, let downtime):
+            return run(["restart"] + names, isForced: downtime == .forced)
+        case .restartUnchecked(let names): return run(["restart"] + names)
+        case .changeMembers(let change, let isForced):
+            let words =
+                switch change {
+                case .add(let name, let isLearner):
+                    ["add", name] + (isLearner ? ["--learner"] : [])
+                case .promote(let name): ["promote", name]
+                case .remove(let name): ["remove", name]
+                case .replace(let name): ["replace", name]
+                }
+            return run(words, isForced: isForced)
+        case .restore(.backup, let isForced):
             let ofTimer = self.backups == nil ? "" : ", such as \(self.latestBackupPath)"
             let place = self.backups == nil || self.backsUpLocally ? "" : " from a host"
-            let force = isForced ? " --force" : ""
-            return
-                "run tern restore FILE\(force) -c \(self.name) with a backup\(ofTimer)\(place), which loses"
-                + " the writes that FILE lacks"
+            return run(["restore", "FILE"], isForced: isForced)
+                + " with a backup\(ofTimer)\(place), which loses the writes that FILE lacks"
+        case .restore(.allMembers, _): return "rebuild it with tern units install \(self.name)"
+        case .restore(.survivors(let names), let isForced):
+            let restore = self.advice(toReach: .restore(.backup, isForced: isForced))
+            guard self.canForceNewCluster else {
+                return "\(restore). You lose less if FILE comes from"
+                    + " tern exec -c \(self.name) --member \(names[0]) -- ternctl snapshot save FILE"
+            }
+            guard names.count > 1, self.isInstalled == true else {
+                return run(["force-new-cluster", names[0]], isForced: isForced)
+                    + ", which loses only the writes that \(names[0]) lacks. If its files are damaged, \(restore)"
+            }
+            return run(["force-new-cluster", "@all"], isForced: isForced)
+                + ", which loses only the writes that no remaining member has. If some files are damaged,"
+                + " name an intact member instead of @all and force it, or \(restore)"
         }
     }
 
@@ -128,9 +148,5 @@ extension ResolvedCluster {
     private var canForceNewCluster: Bool {
         guard self.hasBuiltInStore, !self.hasForeignUnits else { return false }
         return self.isInstalled == true || !self.usesSystemd
-    }
-
-    private func removal(of names: [String]) -> String {
-        names.map { "tern remove \($0) -c \(self.name)" }.joined(separator: " and ")
     }
 }

@@ -18,7 +18,7 @@ package struct UnknownMember: Codable, Hashable, Sendable {
         let remedy =
             self.isLearner || observation.canRemoveUnrecordedVoters
             ? "remove it with tern exec -c \(cluster.name) -- ternctl member remove \(self.id)"
-            : "start it, because a removal needs a quorum, or \(cluster.advice(for: .withoutQuorum(in: observation), in: observation))"
+            : "start it, because a removal needs a quorum, or \(cluster.advice(for: .withoutQuorum(in: observation)))"
         return
             "the store also lists \(self.peerURLs.joined(separator: ", ")) as \(role). It \(state), and"
             + " the lab did not add it; \(remedy)"

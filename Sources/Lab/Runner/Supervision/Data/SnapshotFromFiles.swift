@@ -2,7 +2,9 @@ package import ClusterModel
 import Clusters
 import EtcdClient
 import FoundationEssentials
+import Glibc
 import Launchers
+package import Planning
 import Platform
 
 /// Makes a snapshot from the files of stopped members, which are only read.
@@ -14,6 +16,8 @@ package struct SnapshotFromFiles {
         var clusterID: String
         var term: UInt64
         var index: UInt64
+
+        var position: ObservedCluster.LogPosition { .init(term: self.term, index: self.index) }
     }
 
     private struct Copy {
@@ -36,12 +40,46 @@ package struct SnapshotFromFiles {
         _ = try (Ternctl.path(), MemberStore.find(kind: .tern, binary: nil))
     }
 
+    /// Reads the survivors' logs, but only if the planner refuses the goal without them.
+    package func logs(
+        neededFor goal: ClusterGoal,
+        in observation: ObservedCluster
+    ) async throws -> SurvivorLogs {
+        var logs = SurvivorLogs()
+        let decision = Planner.next(towards: goal, in: observation, after: [])
+        guard case .newerLog? = decision.refusal?.reason else { return logs }
+        let leftovers = Leftovers([self.scratch], haveUniqueNames: true)
+        defer { leftovers.delete() }
+        try self.makeScratch()
+        var entries: [String: LastEntry] = [:]
+        for member in observation.survivors.compactMap({ self.cluster[$0.name] }) {
+            let wal = self.cluster.effectiveWALDirectory(of: member)
+            guard try await self.cluster.shell(of: member).exists(wal) else {
+                logs.emptyMembers.append(member.name)
+                continue
+            }
+            // A damaged log stays unread.
+            entries[member.name] = try? await self.copy(member).entry
+            try Task.checkCancellation()
+            try Files.remove("\(self.scratch)/\(member.name)")
+        }
+        // The terms of two clusters cannot be compared.
+        guard Set(entries.values.map(\.clusterID)).count == 1 else { return logs }
+        logs.lastEntries = entries.mapValues(\.position)
+        return logs
+    }
+
+    private func makeScratch() throws {
+        guard mkdir(self.scratch, 0o700) == 0 else {
+            throw PlatformError("making the directory", self.scratch)
+        }
+    }
+
     /// Saves the snapshot, and returns the name of the member whose data it has.
     package func save(from members: [ResolvedMember], to path: String) async throws -> String {
         let leftovers = Leftovers([self.scratch], haveUniqueNames: true)
         defer { leftovers.delete() }
-        try Files.makeDirectories(self.scratch)
-        try Files.restrictToOwner(self.scratch)
+        try self.makeScratch()
         var best: Copy?
         for member in members {
             let copy = try await self.copy(member)
@@ -56,8 +94,7 @@ package struct SnapshotFromFiles {
                         + " restore; move the older data away, and run the command again"
                 )
             }
-            let isNewer =
-                (other.entry.term, other.entry.index) < (copy.entry.term, copy.entry.index)
+            let isNewer = other.entry.position < copy.entry.position
             try Files.remove(isNewer ? other.directory : copy.directory)
             if isNewer { best = copy }
         }

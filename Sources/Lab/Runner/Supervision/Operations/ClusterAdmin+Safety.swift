@@ -50,7 +50,7 @@ extension ClusterAdmin {
         let advice =
             cluster.protectsData && !observation.voters.contains(where: \.service.answers)
             ? "that command names the remedy"
-            : cluster.advice(for: .withoutQuorum(in: observation), in: observation)
+            : cluster.advice(for: .withoutQuorum(in: observation))
         return FaultNotReady(
             "the cluster has no quorum; start its members with tern up \(cluster.name), or heal its"
                 + " faults. If they are lost for good, \(advice)"

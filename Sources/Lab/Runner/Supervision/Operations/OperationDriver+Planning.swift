@@ -13,17 +13,22 @@ extension OperationDriver {
         guard let goal = await self.goal(on: members) else { return [] }
         var observation = await self.admin.observationWithFaults(lostHosts: self.hosts.lost)
         observation.change(self.emptyMembers) { $0.lacksData = true }
+        let cluster = await self.admin.roster.cluster
+        let logs = try await SnapshotFromFiles(of: cluster, in: self.admin.roster.directory)
+            .logs(neededFor: goal, in: observation)
+        logs.add(to: &observation)
         let plan = Plan(towards: [goal], from: observation)
-        switch plan.refusal {
-        case nil: break
-        case let refusal? where fault.kind == .restore:
-            let reason = await self.admin.roster.cluster.text(of: refusal, in: observation)
-            throw ControlError("cannot restore: \(reason)")
-        case .loss?:
-            throw ControlError(await self.admin.roster.cluster.text(of: .loss, in: observation))
-        case let refusal?:
-            let reason = await self.admin.text(of: refusal)
-            throw FaultNotReady("\(reason); \(await self.advice(for: fault))")
+        if let refusal = plan.refusal {
+            guard fault.kind != .restore else {
+                throw ControlError("cannot restore: \(cluster.text(of: refusal))")
+            }
+            switch refusal.reason {
+            case .loss, .newerLog: throw ControlError(cluster.text(of: refusal))
+            default:
+                let reason = await self.admin.text(of: refusal)
+                let advice = self.advice(for: fault, remedy: refusal.remedy, in: cluster)
+                throw FaultNotReady("\(reason); \(advice)")
+            }
         }
         if case .restart = goal { return plan.steps }
         self.plannedStep = plan.steps.first.map {
@@ -58,17 +63,14 @@ extension OperationDriver {
         }
     }
 
-    private func advice(for fault: Fault) async -> String {
-        let cluster = await self.admin.roster.cluster
+    private func advice(for fault: Fault, remedy: Remedy?, in cluster: ResolvedCluster) -> String {
         let force = "use --force to skip this check"
         guard self.admin.procedures.hasLearners else { return force }
         if fault.kind == .add, cluster.voters.count == 1 {
             return "add a --learner and promote it, or \(force)"
         }
-        guard !self.admin.isOwnedByRun, await !self.admin.absentVoters().isEmpty else {
-            return force
-        }
-        return
-            "start the missing members with tern up \(cluster.name), heal their faults, or \(force)"
+        // The reason why a new epoch is refused has its remedy.
+        guard !self.admin.isOwnedByRun, !fault.has(.startsEpoch), let remedy else { return force }
+        return "\(cluster.advice(for: remedy)), heal their faults, or \(force)"
     }
 }

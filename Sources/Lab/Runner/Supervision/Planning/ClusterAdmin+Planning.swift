@@ -75,7 +75,7 @@ extension ClusterAdmin {
     /// A clause with the cause of a refusal.
     func text(of refusal: PlanRefusal) async -> String {
         let (cluster, observation) = await (self.roster.cluster, self.observationWithFaults())
-        switch refusal {
+        switch refusal.reason {
         case .quorum(_, let shortfall): return await self.text(of: shortfall)
         case .needsConsent(let names):
             guard let shortfall = observation.shortfall(without: Array(names.prefix(1))) else {
@@ -88,8 +88,9 @@ extension ClusterAdmin {
         case .absentVoter(nil):
             let voter = await self.unknownMembers().first { !$0.isLearner && $0.name.isEmpty }
             return voter?.text(in: cluster, observation) ?? "a voter has never started"
-        case .loss, .unfitRelease, .secondCluster, .unrecordedQuorum, .lostHosts, .newerWrites:
-            return cluster.text(of: refusal, in: observation)
+        case .loss, .unfitRelease, .secondCluster, .unrecordedQuorum, .lostHosts, .newerWrites,
+            .newerLog:
+            return cluster.text(of: refusal)
         }
     }
 

@@ -23,7 +23,10 @@ extension FaultKind {
 
     /// Its details and its requirements, which `scripts/generate faults` reads.
     var discussion: String {
-        let needs = (self.sample?.requirements ?? []).map(\.text).joined(separator: "; ")
+        // An installed cluster is rebuilt from a survivor's files, which needs no process of the lab.
+        let alternative = self.sample?.survivor == nil ? "" : " or an installed cluster"
+        let needs = (self.sample?.requirements ?? [])
+            .map { $0.text + ($0 == .ownProcesses ? alternative : "") }.joined(separator: "; ")
         return [self.details, needs.isEmpty ? "" : "Needs: \(needs)."].filter { !$0.isEmpty }
             .joined(separator: "\n\n")
     }

@@ -37,6 +37,7 @@ import Testing
                 shows 'without a quorum'
                 exits 0 stop n3
                 exits 1 status --check
+                shows 'unhealthy: n3 is stopped'
                 as colleague exits 0 units install lab.yaml
                 shows 'n3 was stopped with tern stop'
                 [ "$(systemctl show --value -p MainPID tern-lab-n3)" = 0 ]
@@ -88,6 +89,10 @@ import Testing
                 shows 'may have a quorum'
                 exits 0 down lab
                 rm -r state/tern/clusters/lab/data/n[123]
+                for option in --dry-run --yes; do
+                    exits 3 force-new-cluster n4 $option
+                    tr -s ' \n' ' ' <out | grep -q 'n5 has newer data.*force-new-cluster n5'
+                done
                 exits 0 status
                 exits 0 $(tr -s ' \n' ' ' <out | grep -oP 'tern \Kforce-new-cluster \S+ -c lab') --yes
                 [ "$(value key)" = kept ]
@@ -98,6 +103,29 @@ import Testing
                 tr -s ' \n' ' ' <out | grep -q 'lose the writes that n5 lacks'
                 exits 0 force-new-cluster n5 --yes --force
                 [ "$(value key)" = kept ]
+                """#
+        )
+    }
+
+    @Test func `a lab cluster keeps its newest log, and logs its restarts and stops`() async throws
+    {
+        try await TestBed.unprivileged.run(
+            Self.helpers + #"""
+                trap 'tern down lab -v' EXIT
+                steps=state/tern/clusters/lab/steps.jsonl
+                exits 0 up --name lab --store tern
+                exits 0 restart n1
+                grep -q restartUnchecked $steps
+                exits 0 stop n1
+                await tern exec -c lab --member n2 -- ternctl put key kept
+                exits 0 stop n3
+                rm -r state/tern/clusters/lab/data/n3
+                refuses() { exits 3 force-new-cluster n1 -c lab && shows 'n2 has newer data'; }
+                await refuses
+                exits 0 force-new-cluster n2 -c lab
+                [ "$(value key)" = kept ]
+                exits 0 down lab
+                [ "$(grep -c stopAll $steps)" = 3 ]
                 """#
         )
     }

@@ -1,0 +1,16 @@
+package import Planning
+
+/// What the members' files say about their logs.
+package struct SurvivorLogs: Sendable {
+    var lastEntries: [String: ObservedCluster.LogPosition] = [:]
+    var emptyMembers: [String] = []
+
+    package init() {}
+
+    package func add(to observation: inout ObservedCluster) {
+        observation.change(self.emptyMembers) { $0.lacksData = true }
+        for (name, entry) in self.lastEntries {
+            observation.change([name]) { $0.lastEntry = entry }
+        }
+    }
+}
