@@ -162,6 +162,13 @@ import Testing
         )
     }
 
+    @Test func `the trial of a function follows some load, and has its member to itself`() throws {
+        let steps = self.steps { ($0.opening, $0.start) = (.functionTrial, 0) }
+        let trial = try #require(steps.first { $0.fault.crashPoint == .anyFunction })
+        let others = steps.filter { $0 != trial && $0.at < trial.end ?? 0 }
+        #expect(trial.at > 0 && !others.contains { $0.fault.mayCollide(with: trial.fault) })
+    }
+
     @Test func `a defragmentation follows each fault on its copy`() {
         let steps = self.steps {
             $0.choices = [Nemesis.Choice(.slowDisk, weight: 1)]

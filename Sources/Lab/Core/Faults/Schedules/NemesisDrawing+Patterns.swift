@@ -10,7 +10,8 @@ extension NemesisDrawing {
         case .functionTrial:
             return self.roster.members.prefix(1).map {
                 let delay = Fault.delay(.member($0), by: 10 * Self.millisecond, at: .anyFunction)
-                return Self.optional(delay, at: 0, for: 500 * Self.millisecond)
+                // The lab finds only functions that have run, so some requests come first.
+                return Self.optional(delay, at: 300 * Self.millisecond, for: 500 * Self.millisecond)
             }
         case .snapshot:
             var isolation = Fault.isolate(.any)
