@@ -110,8 +110,9 @@ extension TracedProcess {
     private func residentRuns(in mapping: Range<Int>) throws -> [Range<Int>] {
         let pages = mapping.lowerBound / Self.pageBytes..<mapping.upperBound / Self.pageBytes
         let map = try self.read(8 * pages.lowerBound..<8 * pages.upperBound, of: "pagemap")
-        return pages.split { map[8 * ($0 - pages.lowerBound) + 7] < 0x80 }.map {
-            $0.startIndex * Self.pageBytes..<$0.endIndex * Self.pageBytes
+        return pages.split { map[8 * ($0 - pages.lowerBound) + 7] < 0x80 }.map { run in
+            let first = run[run.startIndex]
+            return first * Self.pageBytes..<(first + run.count) * Self.pageBytes
         }
     }
 }

@@ -85,6 +85,34 @@ struct ClockAndPointTests {
         #expect(history.contains(/a thread was held at \S+\.\S/), "\(result.output)")
     }
 
+    @Test func `the stacks of a C program show the functions that it executes`() async throws {
+        let shell = try Shell()
+        try shell.write(
+            """
+            #include <unistd.h>
+            void unused(void) { _exit(1); }
+            void rest(void) { usleep(1000); }
+            int main(void) { for (int i = 0; i < 60000; i++) rest(); }
+            """,
+            to: "program.c"
+        )
+        let program = shell.path("program")
+        let built = try await BuiltTool.run(
+            "/usr/bin/env",
+            ["clang", "-O0", "-o", program, shell.path("program.c")]
+        )
+        try #require(built.status == 0, "\(built.errors)")
+        let child = try await ChildProcess.start(ProcessPlan(program, []))
+        defer { ProcessTable.kill(child.identity) }
+        let process = TracedProcess(child.identity)
+        let table = try #require(try process.functions())
+        let isFound = try await eventually {
+            let names = try process.likelyFunctions(in: table).map(\.name)
+            return names.contains("rest") && !names.contains("unused")
+        }
+        #expect(isFound)
+    }
+
     @Test(arguments: ["etcd", "tern"])
     func `a drift outlasts a restart, and leaves a paused member paused`(
         _ store: String
