@@ -49,9 +49,22 @@ package final class ProcessTree: Sendable, Hashable {
     /// Whether all threads of all its processes are stopped.
     package var isFrozen: Bool {
         let processes = self.processes
-        let others = processes.filter { !ProcessTable.isFrozen($0.pid) }
+        let others = processes.filter { !ProcessTable.isFrozen($0.pid) && !Self.isAboutToStop($0) }
         // A parent in vfork waits for its stopped child without being stopped itself.
         return others.count < processes.count && others.allSatisfy { $0.state == "D" }
+    }
+
+    /// Whether all threads of a process wait for a device, and a stop signal waits for their return.
+    private static func isAboutToStop(_ process: ProcessState) -> Bool {
+        guard process.state == "D", let threads = try? Files.list("/proc/\(process.pid)/task")
+        else { return false }
+        return threads.allSatisfy { thread in
+            let status = (try? Files.readText("/proc/\(process.pid)/task/\(thread)/status")) ?? ""
+            let pending = status.split(separator: "\n")
+                .filter { $0.hasPrefix("SigPnd:") || $0.hasPrefix("ShdPnd:") }
+                .compactMap { UInt64($0.suffix(8), radix: 16) }
+            return status.contains("State:\tD") && pending.contains { $0 & 1 << (SIGSTOP - 1) != 0 }
+        }
     }
 
     /// Sends a signal to each of its process groups.

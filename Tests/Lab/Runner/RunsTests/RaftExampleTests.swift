@@ -21,19 +21,20 @@ import Testing
         return result.output.replacing(/\s+/, with: " ")
     }
 
-    @Test func `it survives reordering, a crash point and a delay`() async throws {
+    @Test func `it survives reordering, crash points and a delay`() async throws {
         let shell = try self.shell(
             """
-            duration: 8s
+            duration: 9s
             sequential: true
             schedule:
               - {at: 1s, fault: slow @all @all 300ms --reorder --duplicate, for: 2s}
               - {at: 4s, fault: "kill raft2 --at sync:log", for: 500ms}
-              - {at: 5s, fault: "delay raft3 100ms --at write", for: 2s}
+              - {at: 5s, fault: "delay raft3 100ms --at write", for: 1s}
+              - {at: 7s, fault: "pause raft1 --at sync", for: 500ms}
             """
         )
         let output = try await self.run(shell, status: 0)
-        #expect(output.contains("All 3 faults took effect") && output.contains("the same digest"))
+        #expect(output.contains("All 4 faults took effect") && output.contains("the same digest"))
     }
 
     @Test func `digests show a follower that has applied other entries`() async throws {
