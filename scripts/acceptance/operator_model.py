@@ -92,7 +92,7 @@ class Operator:
         result = self.attempt(command, depth=depth)
         # The steps during a status are those of an interrupted command, which the supervisor continues.
         if result.returncode == 0 and words[0] != "status":
-            self.step_check.check_success(stops_all=words[:2] == ["units", "uninstall"])
+            self.step_check.check_success()
             if words[0] == "up" or words[:2] == ["units", "install"]:
                 self.step_check.unfinished.clear()
         else:

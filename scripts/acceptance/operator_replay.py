@@ -130,12 +130,11 @@ class StepCheck:
         self.unfinished += self.new_steps()
         check_order(jobs, self.unfinished)
 
-    def check_success(self, stops_all: bool) -> None:
+    def check_success(self) -> None:
         # A step is logged before it is performed, so the log is read last.
         after, jobs = Units.read(self.site), self.jobs()
         steps = self.new_steps()
-        allowed = self.unfinished + ([Step("stop", self.everybody)] if stops_all and not steps else steps)
-        check_order(jobs, allowed)
+        check_order(jobs, self.unfinished + steps)
 
         ended = {name for name, invocation in self.before.active.items() if after.active.get(name) != invocation}
         spared = members_to("stop", steps) & set(self.before.active) - ended
