@@ -134,7 +134,8 @@ class StepCheck:
         # A step is logged before it is performed, so the log is read last.
         after, jobs = Units.read(self.site), self.jobs()
         steps = self.new_steps()
-        check_order(jobs, self.unfinished + steps)
+        allowed = self.unfinished + steps
+        check_order(jobs, allowed)
 
         ended = {name for name, invocation in self.before.active.items() if after.active.get(name) != invocation}
         spared = members_to("stop", steps) & set(self.before.active) - ended
