@@ -21,6 +21,14 @@ struct UnsupervisedStop {
         observation.change(cluster.members.map(\.name)) {
             ($0.process, $0.service) = (.absent, .down)
         }
+        let unexamined = hosts.filter { $0.failure != nil && !$0.isLost }.map(
+            \.installer.shell.host
+        )
+        observation.change(
+            cluster.members.filter { unexamined.contains($0.remoteHost) }.map(\.name)
+        ) {
+            ($0.process, $0.service) = (.running, .unknown)
+        }
         for (name, question) in questions {
             let service: ObservedCluster.Service = await question.value ? .leader : .unknown
             observation.change([name]) { ($0.process, $0.service) = (.running, service) }
