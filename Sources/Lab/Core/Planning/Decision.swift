@@ -58,10 +58,15 @@ package struct PlanRefusal: Error, Sendable, Hashable {
         /// The cluster may have a quorum, with writes that the survivors lack.
         case newerWrites
         /// This member has a newer log than the survivors; if one of those logs is unread, it only may have.
-        case newerLog(member: String, isCertain: Bool)
+        ///
+        /// `damage` has the reasons why logs cannot be read, by member.
+        case newerLog(member: String, isCertain: Bool, damage: [String: String] = [:])
     }
 
     package let reason: Reason
     /// Nil if only something outside the lab helps, such as ssh or another program.
     package let remedy: Remedy?
+
+    /// The remedy if it only brings members back, and so suits any command that has this goal.
+    package var harmlessRemedy: Remedy? { self.remedy == .startAll ? self.remedy : nil }
 }

@@ -66,6 +66,8 @@ package struct ObservedCluster: Codable, Sendable, Hashable {
         package var logIndex: UInt64 = 0
         /// The last entry in its files; nil unless the lab has read them.
         package var lastEntry: LogPosition?
+        /// The reason why its files yield no last entry; nil unless the lab has tried to read them.
+        package var logDamage: String?
 
         /// A healthy member.
         package init(_ name: String, role: Role = .voter) {

@@ -17,25 +17,30 @@ package struct Remedy: Sendable, Hashable {
         self.preparation = preparation
     }
 
+    static let startAll = Remedy([.startAll(includingStopped: true)])
+
     static func forRefusal(
         of goal: ClusterGoal,
         _ reason: PlanRefusal.Reason,
         in cluster: ObservedCluster
     ) -> Remedy? {
-        let startAll = Remedy([.startAll(includingStopped: true)])
         switch (reason, goal) {
         case (.loss, _): return self.forLoss(in: cluster)
         case (.newerLog, _): return self.withoutQuorum(in: cluster)
-        case (.quorum(_, let shortfall), _) where !shortfall.absent.isEmpty: return startAll
-        case (.absentVoter(_?), _): return startAll
+        case (.quorum(_, let shortfall), _) where !shortfall.absent.isEmpty: return .startAll
+        case (.absentVoter(_?), _): return .startAll
+        case (.newerWrites, _) where cluster.survivors.contains(where: { !$0.service.serves }):
+            return .startAll
         case (.needsConsent, .stop(let names, _)): return Remedy([.stop(names, hasConsent: true)])
         case (.needsConsent, .restart(let names, _)):
             return Remedy([.restart(names, .ifUnavoidable)])
         case (.lostHosts(let names), .restore(let source, _))
         where names.count < cluster.members.count:
             return Remedy([.restore(source, isForced: true)])
-        case (.unrecordedQuorum, .restore(let source, _)):
-            return Remedy([.restore(source, isForced: true)], after: .stopUnrecordedVoters)
+        case (.unrecordedQuorum, .restore(.backup, _)):
+            return Remedy([.restore(.backup, isForced: true)], after: .stopUnrecordedVoters)
+        // A forced restore compares no logs, so the remedy must choose the survivors.
+        case (.unrecordedQuorum, _): return self.withoutQuorum(in: cluster)
         default: return nil
         }
     }
@@ -67,7 +72,7 @@ package struct Remedy: Sendable, Hashable {
         let needsAll = lost.isEmpty || !cluster.isMajority(serving.count)
         let start: [ClusterGoal] = needsAll && !stopped.isEmpty ? [.start(stopped)] : []
         // Voters that are not in the record must go first, for which the refusal of that start has the advice.
-        if !start.isEmpty, !cluster.unrecordedVoters.isEmpty { return Remedy(start) }
+        if !start.isEmpty, !cluster.unrecordedVoters.isEmpty { return .startAll }
         return Remedy(start + changes.map { .changeMembers($0, isForced: false) })
     }
 
@@ -79,7 +84,8 @@ package struct Remedy: Sendable, Hashable {
         let survivors = cluster.newestSurvivors
         let source: RestoreSource = survivors.isEmpty ? .backup : .survivors(survivors)
         let hasStarted = cluster.unrecordedVoters.contains { $0 != .down }
-        let isForced = hasStarted || cluster.members.contains(where: \.isLost)
+        let leavesOutLog = source != .backup && cluster.survivors.contains { $0.logDamage != nil }
+        let isForced = hasStarted || leavesOutLog || cluster.members.contains(where: \.isLost)
         return Remedy(
             [.restore(source, isForced: isForced)],
             after: hasStarted ? .stopUnrecordedVoters : nil
@@ -89,8 +95,11 @@ package struct Remedy: Sendable, Hashable {
 
 extension ObservedCluster {
     /// The survivor with the newest log, or all while a log is unread, and then the likeliest first.
+    ///
+    /// Those with damaged logs do not count.
     fileprivate var newestSurvivors: [String] {
-        let ranked = self.survivors.sorted { $0.rankAsSurvivor > $1.rankAsSurvivor }
+        let intact = self.survivors.filter { $0.logDamage == nil }
+        let ranked = intact.sorted { $0.rankAsSurvivor > $1.rankAsSurvivor }
         let entries = ranked.compactMap(\.lastEntry)
         guard entries.count == ranked.count,
             let newest = ranked.first(where: { $0.lastEntry == entries.max() })

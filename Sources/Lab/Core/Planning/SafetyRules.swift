@@ -134,14 +134,16 @@ extension ObservedCluster {
         let chosen = self.survivors.filter { names.contains($0.name) }
         guard !reachable.mayServe, chosen.count == names.count else { return nil }
         let others = self.survivors.filter { !names.contains($0.name) }
+        var damage: [String: String] = [:]
+        for member in self.survivors { damage[member.name] = member.logDamage }
         let own = chosen.compactMap(\.lastEntry).max()
         if let own, let newest = others.compactMap(\.lastEntry).max(), newest > own,
             let member = others.first(where: { $0.lastEntry == newest })
         {
-            return .newerLog(member: member.name, isCertain: true)
+            return .newerLog(member: member.name, isCertain: true, damage: damage)
         }
         let unread = others.first { own == nil || $0.lastEntry == nil }
-        return unread.map { .newerLog(member: $0.name, isCertain: false) }
+        return unread.map { .newerLog(member: $0.name, isCertain: false, damage: damage) }
     }
 
     /// The order in which to stop members: first those that do not serve, and the leader last.

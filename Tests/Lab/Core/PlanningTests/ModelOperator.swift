@@ -267,6 +267,8 @@ struct ModelOperator {
             switch try self.run(goal)?.reason {
             // That refusal says to put the program back.
             case .unfitRelease?: return
+            // That refusal names the next step.
+            case .loss? where goal == .startAll(includingStopped: true): return
             case .quorum? where hasAbsentMember, .absentVoter? where hasAbsentMember: return
             case let refusal?:
                 throw Violation(description: "\(remedy) is refused with \(refusal)")

@@ -228,6 +228,72 @@ import Testing
         #expect(refusal("n4", isForced: true) == nil)
     }
 
+    private func refusal(toKeep name: String, in cluster: ObservedCluster) -> PlanRefusal? {
+        Plan(towards: [.restore(.survivors([name]), isForced: false)], from: cluster).refusal
+    }
+
+    @Test func `a restart without consent is no remedy for an upgrade`() {
+        var cluster = ModelCluster(size: 2).observation
+        let goal = ClusterGoal.restart(["n1", "n2"], .afterConsent)
+        let refusal = Plan(towards: [goal], from: cluster).refusal
+        #expect(refusal?.remedy != nil && refusal?.harmlessRemedy == nil)
+        cluster = ModelCluster(size: 3).observation
+        cluster.change(["n3"]) { ($0.process, $0.service) = (.absent, .down) }
+        let remedy = Plan(towards: [goal], from: cluster).refusal?.harmlessRemedy
+        #expect(remedy?.goals == [.startAll(includingStopped: true)])
+    }
+
+    @Test func `beside voters that were added by hand, the remedy keeps the newest log`() {
+        var cluster = ModelCluster(size: 2).observation
+        cluster.unrecordedVoters = [.unknown, .unknown, .unknown]
+        func remedy(_ names: [String]) -> Remedy {
+            Remedy([.restore(.survivors(names), isForced: true)], after: .stopUnrecordedVoters)
+        }
+        cluster.change(["n1"]) { $0.logIndex = 99 }
+        #expect(self.refusal(toKeep: "n1", in: cluster)?.remedy == remedy(["n1", "n2"]))
+        cluster.change(["n1"]) { $0.lastEntry = .init(term: 2, index: 99) }
+        cluster.change(["n2"]) { $0.lastEntry = .init(term: 3, index: 8) }
+        #expect(self.refusal(toKeep: "n1", in: cluster)?.remedy == remedy(["n2"]))
+    }
+
+    @Test(arguments: ["n1", "n2", "n3"])
+    func `beside a damaged log, the remedy forces the newest intact one`(name: String) {
+        var cluster = ModelCluster(size: 3).observation
+        cluster.change(["n1", "n2", "n3"]) { ($0.process, $0.service) = (.absent, .down) }
+        cluster.change(["n1"]) { $0.lastEntry = .init(term: 2, index: 8) }
+        cluster.change(["n2"]) { $0.logDamage = "bad checksum" }
+        cluster.change(["n3"]) { $0.lastEntry = .init(term: 2, index: 9) }
+        let refusal = self.refusal(toKeep: name, in: cluster)
+        #expect(refusal?.remedy?.goals == [.restore(.survivors(["n3"]), isForced: true)])
+        let member = ["n1": "n3", "n2": "n1", "n3": "n2"][name] ?? ""
+        let reason = PlanRefusal.Reason.newerLog(
+            member: member,
+            isCertain: name == "n1",
+            damage: ["n2": "bad checksum"]
+        )
+        #expect(refusal?.reason == reason)
+        cluster.change(["n1", "n3"]) { ($0.lastEntry, $0.logDamage) = (nil, "bad checksum") }
+        let last = self.refusal(toKeep: name, in: cluster)?.remedy
+        #expect(last?.goals == [.restore(.backup, isForced: false)])
+    }
+
+    @Test func `a survivor that is down beside a quorum should be started`() {
+        var cluster = ModelCluster(size: 3).observation
+        #expect(self.refusal(toKeep: "n3", in: cluster)?.remedy == nil)
+        cluster.change(["n3"]) { ($0.process, $0.service) = (.absent, .down) }
+        let refusal = self.refusal(toKeep: "n3", in: cluster)
+        #expect(refusal?.reason == .newerWrites)
+        #expect(refusal?.harmlessRemedy?.goals == [.startAll(includingStopped: true)])
+    }
+
+    @Test func `after a loss beside a voter that was added by hand, all members start first`() {
+        var cluster = ModelCluster(size: 4).observation
+        cluster.unrecordedVoters = [.down]
+        cluster.change(["n1", "n2"]) { ($0.process, $0.service) = (.absent, .down) }
+        cluster.change(["n1"]) { $0.lacksData = true }
+        #expect(Remedy.forLoss(in: cluster)?.goals == [.startAll(includingStopped: true)])
+    }
+
     @Test func `an unchecked restart keeps its order, and needs no quorum`() throws {
         var user = ModelOperator(ModelCluster(size: 3))
         user.cluster.change("n3") { $0.isRunning = false }

@@ -58,8 +58,7 @@ extension ResolvedCluster {
         case .unrecordedQuorum:
             return
                 "the members that the lab did not add could keep a quorum, and go on as a second cluster; remove"
-                + " them as tern status \(self.name) says, or stop them and give --force to tern restore or"
-                + " tern force-new-cluster"
+                + " them as tern status \(self.name) says, or \(self.advice(for: refusal.remedy))"
         case .lostHosts(let names):
             let hosts = Set(names.compactMap { self[$0]?.host }).sorted().joined(separator: ", ")
             let force =
@@ -68,13 +67,17 @@ extension ResolvedCluster {
                 + (refusal.remedy == nil ? "" : force)
         case .newerWrites:
             return "the members may have a quorum, and its latest writes could be lost"
-        case .newerLog(let name, let isCertain):
+        case .newerLog(let name, let isCertain, let damage):
             let cause =
                 isCertain
                 ? "\(name) has newer data, which would be lost"
                 : "the lab cannot compare the logs, and \(name) may have newer data, which would be lost"
-            return
-                "\(cause); \(self.advice(for: refusal.remedy)). To give up the data of \(name), add --force"
+            let advice = self.advice(for: refusal.remedy)
+            guard damage.isEmpty else {
+                let reasons = damage.map { "the log of \($0.key) cannot be read (\($0.value))" }
+                return (reasons.sorted() + [cause, advice]).joined(separator: "; ")
+            }
+            return "\(cause); \(advice). To give up the data of \(name), add --force"
         case .loss:
             return "a host or a member's data is missing; \(self.advice(for: refusal.remedy))"
         case .unfitRelease(let name): return "the release of \(name) does not fit the cluster"

@@ -123,9 +123,18 @@ extension HostShell {
     }
 
     /// Copies a directory of the host into a new one of this machine.
-    package func fetch(_ directory: String, into copy: String) async throws {
+    ///
+    /// With `mayChange`, it is no error if a file changes meanwhile, for which `tar` exits with 1.
+    package func fetch(
+        _ directory: String,
+        into copy: String,
+        excluding patterns: [String] = [],
+        mayChange: Bool = false
+    ) async throws {
         try Files.makeDirectories(copy)
-        let packing = self.plan(ShellWord.line(["tar", "-cf", "-", "-C", directory, "."]))
+        let options = patterns.map { "--exclude=\($0)" } + ["-C", directory, "."]
+        let tar = ShellWord.line(["tar", "-cf", "-"] + options)
+        let packing = self.plan(mayChange ? "\(tar) || [ $? = 1 ]" : tar)
         let skipGreeting = "while read -r line && [[ $line != *\(LoginShell.marker) ]]; do :; done;"
         let unpacking =
             #"\#(self.host == nil ? "" : skipGreeting) tar -xf - --no-same-owner -C "$0""#

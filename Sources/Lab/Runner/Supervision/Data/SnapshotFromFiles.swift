@@ -45,21 +45,48 @@ package struct SnapshotFromFiles {
         neededFor goal: ClusterGoal,
         in observation: ObservedCluster
     ) async throws -> SurvivorLogs {
-        var logs = SurvivorLogs()
         let decision = Planner.next(towards: goal, in: observation, after: [])
-        guard case .newerLog? = decision.refusal?.reason else { return logs }
+        switch (decision.refusal?.reason, goal) {
+        case (.newerLog?, _): break
+        // The remedy for a lab cluster cannot say @all, and must name the newest member.
+        case (.unrecordedQuorum?, .restore(.survivors, _))
+        where self.cluster.isInstalled != true && observation.survivors.count > 1:
+            break
+        default: return SurvivorLogs()
+        }
+        do {
+            return try await self.logs(
+                of: observation.survivors.compactMap { self.cluster[$0.name] }
+            )
+        } catch {
+            try Task.checkCancellation()
+            throw ControlError(
+                "cannot compare the members' logs: \(error); retry when that is repaired, or add --force to"
+                    + " give up the writes that only the other members have"
+            )
+        }
+    }
+
+    /// Throws if the lab cannot get at a log, because that is no reason to give it up.
+    private func logs(of members: [ResolvedMember]) async throws -> SurvivorLogs {
+        var logs = SurvivorLogs()
+        _ = try Ternctl.path()
         let leftovers = Leftovers([self.scratch], haveUniqueNames: true)
         defer { leftovers.delete() }
         try self.makeScratch()
         var entries: [String: LastEntry] = [:]
-        for member in observation.survivors.compactMap({ self.cluster[$0.name] }) {
+        for member in members {
             let wal = self.cluster.effectiveWALDirectory(of: member)
             guard try await self.cluster.shell(of: member).exists(wal) else {
                 logs.emptyMembers.append(member.name)
                 continue
             }
-            // A damaged log stays unread.
-            entries[member.name] = try? await self.copy(member).entry
+            let arguments = try await self.fetch(member, onlyLog: true)
+            do {
+                entries[member.name] = try await self.lastEntry(arguments)
+            } catch {
+                logs.damage[member.name] = (error as? ClustersError)?.reason ?? "\(error)"
+            }
             try Task.checkCancellation()
             try Files.remove("\(self.scratch)/\(member.name)")
         }
@@ -108,17 +135,42 @@ package struct SnapshotFromFiles {
     }
 
     private func copy(_ member: ResolvedMember) async throws -> Copy {
+        let arguments = try await self.fetch(member, onlyLog: false)
+        return Copy(
+            member: member,
+            directory: "\(self.scratch)/\(member.name)",
+            entry: try await self.lastEntry(arguments),
+            arguments: arguments
+        )
+    }
+
+    /// Returns the arguments that name the copy.
+    ///
+    /// With `onlyLog`, the member may be running.
+    private func fetch(_ member: ResolvedMember, onlyLog: Bool) async throws -> [String] {
         let shell = self.cluster.shell(of: member)
         let directory = "\(self.scratch)/\(member.name)"
         var arguments = ["--data-dir=\(directory)"]
-        try await shell.fetch("\(member.dataDirectory)/member", into: "\(directory)/member")
+        try await shell.fetch(
+            "\(member.dataDirectory)/member",
+            into: "\(directory)/member",
+            excluding: onlyLog ? ["./snap/db"] : [],
+            mayChange: onlyLog
+        )
+        if onlyLog, try await shell.exists("\(member.dataDirectory)/member/snap/db") {
+            // The database must exist, but is not read.
+            _ = try await LocalFiles().run("touch", ["\(directory)/member/snap/db"])
+        }
         if let wal = self.cluster.walDirectory(of: member) {
-            try await shell.fetch(wal, into: "\(directory)/wal")
+            try await shell.fetch(wal, into: "\(directory)/wal", mayChange: onlyLog)
             arguments.append("--wal-dir=\(directory)/wal")
         }
+        return arguments
+    }
+
+    private func lastEntry(_ arguments: [String]) async throws -> LastEntry {
         let output = try await LocalFiles().run(Ternctl.path(), ["util", "last-entry"] + arguments)
-        let entry = try JSONDecoder().decode(LastEntry.self, from: Data(output.utf8))
-        return Copy(member: member, directory: directory, entry: entry, arguments: arguments)
+        return try JSONDecoder().decode(LastEntry.self, from: Data(output.utf8))
     }
 
     private func store(on copy: Copy) throws -> StandaloneStore {

@@ -23,10 +23,10 @@ extension OperationDriver {
                 throw ControlError("cannot restore: \(cluster.text(of: refusal))")
             }
             switch refusal.reason {
-            case .loss, .newerLog: throw ControlError(cluster.text(of: refusal))
+            case .loss, .newerLog, .unrecordedQuorum: throw ControlError(cluster.text(of: refusal))
             default:
                 let reason = await self.admin.text(of: refusal)
-                let advice = self.advice(for: fault, remedy: refusal.remedy, in: cluster)
+                let advice = self.advice(for: fault, remedy: refusal.harmlessRemedy, in: cluster)
                 throw FaultNotReady("\(reason); \(advice)")
             }
         }
@@ -69,8 +69,7 @@ extension OperationDriver {
         if fault.kind == .add, cluster.voters.count == 1 {
             return "add a --learner and promote it, or \(force)"
         }
-        // The reason why a new epoch is refused has its remedy.
-        guard !self.admin.isOwnedByRun, !fault.has(.startsEpoch), let remedy else { return force }
+        guard !self.admin.isOwnedByRun, let remedy else { return force }
         return "\(cluster.advice(for: remedy)), heal their faults, or \(force)"
     }
 }
