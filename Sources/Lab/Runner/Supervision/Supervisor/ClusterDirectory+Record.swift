@@ -66,8 +66,20 @@ extension ClusterDirectory {
             if let cluster = try? self.cluster(), cluster.keepsRecord {
                 try await locked.map { UnitInstaller(cluster, on: $0.shell) }.fetchSecrets()
             }
-            return try await body()
+            return try await self.keepingSupervisor(body)
         }
+    }
+
+    /// An idle supervisor ends after a minute, but a command may copy data or wait for an answer for longer.
+    private func keepingSupervisor<Value>(_ body: () async throws -> Value) async throws -> Value {
+        let requests = Task {
+            while true {
+                try await Task.sleep(for: .seconds(20))
+                _ = try? await self.client.status()
+            }
+        }
+        defer { requests.cancel() }
+        return try await body()
     }
 
     /// Returns whether the cache has changed.

@@ -78,6 +78,25 @@ import Testing
         )
     }
 
+    @Test func `a rebuild outlasts the minute after which an idle supervisor ends`() async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                cluster 'members: 3' 'store: {kind: tern}' >lab.yaml
+                exits 0 units install lab.yaml
+                await tern exec -c lab -- ternctl put key kept
+                exits 0 down lab
+                rm -r state/tern/clusters/lab/data/n[23]
+                mkdir slow
+                printf '%s\n' '#!/bin/sh' "[ \$1 = -xf ] && mkdir $PWD/slept && sleep 70" \
+                    "exec $(command -v tar) \"\$@\"" >slow/tar
+                chmod +x slow/tar
+                PATH=$PWD/slow:$PATH exits 0 force-new-cluster n1 -c lab --yes
+                [ -d slept ]
+                [ "$(value key)" = kept ]
+                """#
+        )
+    }
+
     @Test func `the advice finds the newest of several survivors`() async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
