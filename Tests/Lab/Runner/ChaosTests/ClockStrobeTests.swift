@@ -23,4 +23,11 @@ import Testing
             FaultRecord.outcome(of: results) == (fails || isIgnored ? .ineffective : .effective)
         )
     }
+
+    @Test func `only a process that has moved is proof, and only a new one is excused`() {
+        #expect(ClockStrobe.evidence(before: (1, 0), after: (1, 0), wanted: 5) == 0)
+        #expect(ClockStrobe.evidence(before: (1, 5), after: (1, 0), wanted: 0) == 0)
+        #expect(ClockStrobe.evidence(before: (1, 0), after: (1, 0), wanted: 0) == nil)
+        #expect(ClockStrobe.evidence(before: (1, 0), after: (2, 0), wanted: 5) == nil)
+    }
 }

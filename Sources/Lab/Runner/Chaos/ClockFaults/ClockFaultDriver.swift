@@ -109,6 +109,11 @@ actor ClockFaultDriver: FaultDriver {
         return try? Reading(process: process, clock: clock, error: clock.wallError())
     }
 
+    /// The distance of a member's process from the true time; nil if it has no process.
+    private func offset(of member: String) async -> (pid: Int32, offset: Int64)? {
+        await self.reading(of: member).map { ($0.process.pid, $0.error?.offset ?? 0) }
+    }
+
     /// A strobe begins once its first jump is proved.
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
         let members = fault.action.members
@@ -117,12 +122,12 @@ actor ClockFaultDriver: FaultDriver {
         await self.strobe.start(self.clock) { offset in
             var offsets: [Int64] = []
             for member in members {
+                let before = await self.offset(of: member)
                 try await self.set(member, wallOffset: offset, rate: 1)
-                // A process that has started since then has the true time.
-                guard let reading = await self.reading(of: member),
-                    reading.error != nil || offset == 0
+                guard let before, let after = await self.offset(of: member),
+                    let shown = ClockStrobe.evidence(before: before, after: after, wanted: offset)
                 else { continue }
-                offsets.append(reading.error?.offset ?? 0)
+                offsets.append(shown)
             }
             return offsets
         }

@@ -29,6 +29,16 @@ package actor ClockStrobe {
         }
     }
 
+    /// The offset that a process shows after a jump; nil if it was replaced meanwhile, or had no need to move.
+    package static func evidence(
+        before: (pid: Int32, offset: Int64),
+        after: (pid: Int32, offset: Int64),
+        wanted: Int64
+    ) -> Int64? {
+        let hasStayed = before.offset == wanted && after.offset == wanted
+        return before.pid != after.pid || hasStayed ? nil : after.offset
+    }
+
     private func check(_ offsets: [Int64], wanted: Int64) {
         if offsets.contains(where: { $0 != wanted }) {
             self.failure = self.failure ?? "a process did not follow a jump"
