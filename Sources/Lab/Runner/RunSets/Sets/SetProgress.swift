@@ -7,6 +7,7 @@ import TerminalText
 /// Prints the progress of a set of runs, with an estimate of the time left.
 final class SetProgress: Sendable {
     private let planned: Int
+    /// The number of runs that start together.
     private let jobs: Int
     /// The duration of one run's load, in nanoseconds; nil if it depends on the cluster.
     private let load: Int64?
@@ -23,10 +24,10 @@ final class SetProgress: Sendable {
         self.mayEndEarly = mayEndEarly
     }
 
-    func announce(_ id: String) {
+    func announce(_ id: String, jobsMax: Int) {
         let runs =
             Figures.quantity(self.planned, "run")
-            + (self.jobs > 1 ? ", up to \(self.jobs) at a time" : "")
+            + (jobsMax > 1 ? ", up to \(jobsMax) at a time" : "")
         self.printer.say("set \(id): \(runs), \(self.timeLeft)")
     }
 

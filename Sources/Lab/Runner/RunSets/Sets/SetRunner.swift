@@ -181,12 +181,12 @@ package struct SetRunner: Sendable {
         let jobs = min(self.jobs.limit, set.planned)
         let progress = SetProgress(
             planned: set.planned,
-            jobs: jobs,
+            jobs: min(self.jobs.count, set.planned),
             load: self.duration,
             mayEndEarly: self.isSoak
         )
         defer { progress.clear() }
-        progress.announce(self.directory.id)
+        progress.announce(self.directory.id, jobsMax: jobs)
         if self.substitutesStore { progress.note(Caveat.substituteStore.sentence) }
         if jobs > 1 {
             set.notes.append(
