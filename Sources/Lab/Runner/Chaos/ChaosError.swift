@@ -36,12 +36,12 @@ package struct FaultSkipped: Error {
 
     /// Nil if the error is a failure of the lab, or a mistake in the fault.
     ///
-    /// An operation may be refused only because an earlier one was skipped, as with a promotion after an addition.
-    package init?(after error: any Error, isOperation: Bool = false) {
+    /// After a skipped operation, a correct one may look like a mistake, as a promotion does without its addition.
+    package init?(after error: any Error, followsSkippedOperation: Bool = false) {
         let cannotApply =
             (error as? ChaosError).map { $0.code == .inapplicable }
             ?? (error is FaultNotReady || error is UnfitFault
-                || isOperation && (error as? any ExitCoded)?.exitCode == 64)
+                || followsSkippedOperation && (error as? any ExitCoded)?.exitCode == 64)
         guard cannotApply else { return nil }
         self.reason = "\(error)"
     }

@@ -84,8 +84,11 @@ import Testing
         #expect(point.waitMax(isOptional: false) == 30 * Self.second)
     }
 
-    @Test(arguments: [("kill n1", true), ("remove n1", false)])
-    func `an audited run skips faults, but no operation`(text: String, isSkipped: Bool) throws {
+    @Test(arguments: [("kill n1", true), ("defrag n1", true), ("remove n1", false)])
+    func `an audited run skips faults and maintenance, but no other operation`(
+        text: String,
+        isSkipped: Bool
+    ) throws {
         let step = ScheduledFault(at: 0, fault: try Fault(parsing: text), isOptional: true)
         #expect(step.mayBeSkipped(isAudited: false))
         #expect(step.mayBeSkipped(isAudited: true) == isSkipped)
@@ -137,8 +140,17 @@ import Testing
         #expect(changes.count > 20 && changes.allSatisfy { $0.isDuringFaults == true })
         for time in changes.map(\.at) {
             #expect(steps.contains { $0.at < time && time < $0.end ?? 0 })
+            let healed = steps.filter { $0.at <= time }.compactMap(\.end).reduce(time, max)
+            #expect(!steps.contains { time < $0.at && $0.at < healed + 2 * Self.second })
         }
         #expect(zip(changes, changes.dropFirst()).allSatisfy { $1.at - $0.at >= 8 * Self.second })
+    }
+
+    @Test func `beside an operation that needs a quorum, it kills one member at a time`() {
+        let kills = self.steps { $0.choices.append(Nemesis.Choice(.replace, weight: 1)) }
+            .filter { $0.fault.kind == .kill }
+        #expect(kills.count > 10 && kills.allSatisfy { $0.fault.targets.count == 1 })
+        #expect(zip(kills, kills.dropFirst()).allSatisfy { $0.end ?? 0 <= $1.at })
     }
 
     @Test func `a member can lose power while its disk is slow`() {

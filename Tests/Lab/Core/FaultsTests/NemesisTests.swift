@@ -107,7 +107,7 @@ import Testing
             choices: [.kill, .isolate, .add, .remove].map { Nemesis.Choice($0, weight: 1) },
             duration: Self.second...Self.second
         )
-        (nemesis.pause, nemesis.stepsMax, nemesis.takesChoicesInTurn) = (Self.second, 3, true)
+        (nemesis.gap, nemesis.stepsMax, nemesis.takesChoicesInTurn) = (Self.second, 3, true)
         let steps = nemesis.schedule(members: Self.members, length: 0, seed: 1) { fault, _ in
             fault.kind != .add
         }.steps

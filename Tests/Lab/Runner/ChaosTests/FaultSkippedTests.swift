@@ -1,6 +1,5 @@
 import Basics
 import Chaos
-import Faults
 import Testing
 
 @Suite struct FaultSkippedTests {
@@ -15,21 +14,9 @@ import Testing
         var description: String { "n4 is not a learner" }
     }
 
-    @Test func `a refused operation is skipped, unless the lab has failed`() {
-        #expect(FaultSkipped(after: Refusal(exitCode: 64), isOperation: true) != nil)
-        #expect(FaultSkipped(after: Refusal(exitCode: 3), isOperation: true) == nil)
-        #expect(FaultSkipped(after: Refusal(exitCode: 64), isOperation: false) == nil)
-    }
-
-    @Test(arguments: [("move-leader n2", true), ("remove n2", false)])
-    func `of the optional operations that fail, only a hand-over counts as skipped`(
-        text: String,
-        isSkipped: Bool
-    ) throws {
-        var record = FaultRecord(id: 1, fault: try Fault(parsing: text), requestedStart: 0)
-        record.outcome = .ineffective
-        #expect(!record.wasLeftOut)
-        record.isOptional = true
-        #expect(record.wasLeftOut == isSkipped)
+    @Test func `a mistaken operation is skipped only after a skipped one`() {
+        #expect(FaultSkipped(after: Refusal(exitCode: 64), followsSkippedOperation: true) != nil)
+        #expect(FaultSkipped(after: Refusal(exitCode: 3), followsSkippedOperation: true) == nil)
+        #expect(FaultSkipped(after: Refusal(exitCode: 64), followsSkippedOperation: false) == nil)
     }
 }

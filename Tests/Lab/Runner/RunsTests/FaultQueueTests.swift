@@ -7,7 +7,7 @@ import Testing
         ("kill n1", "pause n2", true), ("kill n1 --at sync", "pause n2", true),
         ("delay n1 1s --at call:*", "isolate n2", true), ("kill n1 --at sync", "pause n1", false),
         ("kill n1", "kill @any", false), ("kill n1 --at @wal", "pause n2", false),
-        ("isolate n1", "isolate n2", true),
+        ("isolate n1", "isolate n2", false),
     ])
     func `an optional fault overtakes a late one on another member`(
         late: String,

@@ -106,6 +106,13 @@ import Verdicts
         )
         let overlaps = draws.map(\.steps).filter { $0.contains { $0.isDuringFaults == true } }
         #expect(overlaps.isEmpty != hasList && overlaps.allSatisfy { $0.count > 3 })
+        #expect(!overlaps.joined().contains { "\($0.fault)".contains("--reorder") })
+    }
+
+    @Test func `without files or caughtUp, no member restarts during a fault`() throws {
+        let steps = try self.draws(service: "maintenance: {upgrade: [cat]}", excluded: [.powerLoss])
+            .flatMap(\.steps).filter { $0.fault.kind == .upgrade }
+        #expect(!steps.isEmpty && steps.allSatisfy { $0.isDuringFaults != true })
     }
 
     @Test func `dense draws have handovers, slow networks and staggered outages`() throws {

@@ -76,7 +76,10 @@ extension FaultKind {
         return Fault(.remove, .remove(try words.target()), isForced: isForced)
     } draw: { drawing in
         let roster = drawing.roster
-        let hasSpareVoter = roster.members.count - roster.learners.count > roster.initialCount
+        // A dense nemesis also takes a system of three or more to one member below its size.
+        let mayShrink = drawing.isOnService && drawing.failover != nil && roster.initialCount > 2
+        let least = roster.initialCount - (mayShrink ? 1 : 0)
+        let hasSpareVoter = roster.members.count - roster.learners.count > least
         let name = hasSpareVoter ? drawing.members.first : roster.learners.first
         return name.map { Fault(.remove, .remove(.member($0))) }
     }

@@ -35,18 +35,41 @@ extension FaultRecord {
         return wasIneffective || self.wasSkipped || self.didNothing
     }
 
-    /// Whether it is optional, and found no connection, file call or crash point, or is a hand-over that failed.
+    /// Whether it is optional, and found no connection, file call or crash point, or is maintenance that a fault made fail.
     ///
     /// It then counts like a step that was skipped. Any other fault without effect shows a failure of the lab.
     package var wasLeftOut: Bool {
         guard self.isOptional == true, self.outcome == .ineffective else { return false }
-        // Under other faults, no member may be able to take over. The members stay as they were.
-        if self.fault.has(.movesLeader) { return true }
+        if self.fault.has(.maintenance) {
+            return self.probes.contains { !$0.passed && $0.mark == .prevented }
+        }
         let awaitsActivity =
             self.fault.link != nil && self.fault.isInstant || self.missedItsPoint
             || self.fault.disk != nil && !self.fault.keepsDown
         return awaitsActivity && self.probes.allSatisfy { $0.passed || $0.phase == .during }
             && self.wasIdle
+    }
+
+    /// Whether one of these, other than maintenance, was active during it, or up to `recovery` nanoseconds before.
+    package func wasDisturbed(by records: [FaultRecord], recovery: Int64) -> Bool {
+        records.contains {
+            $0.id != self.id && !$0.fault.has(.maintenance)
+                && $0.requestedStart < self.effectiveEnd ?? .max
+                && self.requestedStart - recovery < $0.effectiveEnd ?? .max
+        }
+    }
+
+    /// Marks the failure of an optional hand-over or defragmentation as prevented, if a fault explains it.
+    ///
+    /// Both leave the members as they were.
+    package mutating func excuseFailure(by records: [FaultRecord], recovery: Int64) {
+        guard self.isOptional == true, self.fault.has(.movesLeader) || self.fault.has(.defragments),
+            self.wasDisturbed(by: records, recovery: recovery)
+        else { return }
+        for (index, probe) in self.probes.enumerated() where !probe.passed && probe.phase != .after
+        {
+            self.probes[index].mark = .prevented
+        }
     }
 
     /// Whether one of these, other than an operation, was active at its start.

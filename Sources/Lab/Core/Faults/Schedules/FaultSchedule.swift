@@ -34,8 +34,10 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
     /// Whether a refusal skips it.
     ///
     /// An audit takes a failed operation for a bug, so no operation may miss the result of an earlier one.
+    /// None relies on maintenance.
     package func mayBeSkipped(isAudited: Bool) -> Bool {
-        self.isOptional && !(isAudited && self.fault.runsToCompletion)
+        self.isOptional
+            && (!isAudited || !self.fault.runsToCompletion || self.fault.has(.maintenance))
     }
 
     /// When it is healed; nil at the end of the run.
@@ -86,6 +88,17 @@ public struct FaultSchedule: Codable, Hashable, Sendable {
                 return step
             }
         )
+    }
+
+    /// The same without the steps that name a member which only the original schedule adds.
+    package func withoutMissingMembers(of original: [ScheduledFault]) -> FaultSchedule {
+        let added = self.steps.compactMap(\.fault.addedMember)
+        var steps = self.steps
+        for addition in original {
+            guard let name = addition.fault.addedMember, !added.contains(name) else { continue }
+            steps.removeAll { $0.at >= addition.at && $0.fault.namedMembers.contains(name) }
+        }
+        return FaultSchedule(steps)
     }
 
     /// The roster after all operations.

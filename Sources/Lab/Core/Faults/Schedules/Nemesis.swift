@@ -3,9 +3,9 @@
 /// It draws concrete members wherever the choice does not depend on the run, and `@leader` where it
 /// does. Process faults never overlap each other: a killed process cannot be paused, and two dead
 /// members of three are a different experiment, which an explicit schedule can ask for. A link fault
-/// may overlap anything but a link fault that touches the same pair, because undoing the first would
-/// be undoing the second. Connections are reset only while nothing else is wrong, because beside a
-/// dead member or a cut there may be none.
+/// may overlap anything but a link fault that touches the same pair: two isolations could end the
+/// quorum. Connections are reset only while nothing else is wrong, because beside a dead member or a
+/// cut there may be none.
 ///
 /// A dense nemesis, which has a `failover`, also hits several members with one fault, and overlaps
 /// process faults on different members. All its steps are optional.
@@ -101,8 +101,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
     package var stepsMax: Int?
     /// Whether it tries its choices in their order, so that a few steps have each of them.
     package var takesChoicesInTurn = false
-    /// If set, it draws a sequence of any length, with so many nanoseconds between two steps.
-    package var pause: Int64?
+    /// If set, steps follow each other with so many nanoseconds between them, and the run's length is ignored.
+    package var gap: Int64?
     /// Whether a sequence may end with a start of all members, which tests their files.
     package var endsWithStart = false
     /// In a sequence, a fault of this length on `@holder` lasts until the lease has expired instead.

@@ -36,8 +36,8 @@ extension NemesisDrawing {
 
     /// A thread is held for longer than the isolation of its member that follows.
     ///
-    /// Both steps name the member, because a hold may depose a leader. The members take turns, so
-    /// that each leader is reached: of three members, two turns in three hit one.
+    /// Both steps name the member, because a hold may depose a leader. The members take turns,
+    /// since nobody knows in advance which of them will lead.
     private func holds(
         at point: CrashPoint,
         failover: Int64,

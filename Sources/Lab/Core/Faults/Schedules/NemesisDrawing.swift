@@ -32,6 +32,8 @@ struct NemesisDrawing {
     private var loadedSince: Int64 = 0
     /// The time by which the last operation during faults should have finished.
     private var changedAt: Int64 = 0
+    /// The end of the time without faults in which that operation can finish.
+    private var calmUntil: Int64 = 0
 
     init(nemesis: Nemesis, members: [String], seed: UInt64) {
         self.nemesis = nemesis
@@ -42,7 +44,7 @@ struct NemesisDrawing {
     }
 
     mutating func steps(length: Int64) -> [ScheduledFault] {
-        if let pause = self.nemesis.pause { return self.sequence(pause: pause) }
+        if let gap = self.nemesis.gap { return self.sequence(gap: gap) }
         let (opening, end) = (self.opening(), length - self.nemesis.quiet)
         if let steps = self.repeatedPattern(until: end) { return opening + steps }
         self.active = opening.compactMap { step in
@@ -54,8 +56,9 @@ struct NemesisDrawing {
         var now = self.nemesis.start ?? self.draw(from: self.nemesis.interval)
         while now < last, !self.isComplete {
             self.active.removeAll { $0.end <= now }
-            if let step = self.spellWithoutLoad(at: now, last: last)
-                ?? self.step(at: now, last: last)
+            if now >= self.calmUntil,
+                let step = self.spellWithoutLoad(at: now, last: last)
+                    ?? self.step(at: now, last: last)
             {
                 steps += [step] + self.triggers(for: step).filter { $0.at < last }
             }
@@ -68,14 +71,14 @@ struct NemesisDrawing {
     private var isComplete: Bool { self.drawn.count >= self.nemesis.stepsMax ?? .max }
 
     /// Steps that follow each other; none is optional, since each waits for a healthy cluster.
-    private mutating func sequence(pause: Int64) -> [ScheduledFault] {
+    private mutating func sequence(gap: Int64) -> [ScheduledFault] {
         var steps: [ScheduledFault] = []
         for _ in 0..<Self.sequenceDrawsMax where !self.isComplete {
             self.active = []
             if let step = self.step(at: 0, last: .max) { steps.append(step) }
         }
         steps += self.lastStart()
-        var time = self.nemesis.start ?? pause
+        var time = self.nemesis.start ?? gap
         for (index, step) in steps.enumerated() {
             if let length = self.nemesis.leaseLength, step.duration == length,
                 step.fault.targets.contains(.holder)
@@ -84,7 +87,7 @@ struct NemesisDrawing {
                 steps[index].outlastsLease = true
             }
             (steps[index].at, steps[index].isOptional) = (time, false)
-            time += (steps[index].duration ?? 0) + pause
+            time += (steps[index].duration ?? 0) + gap
         }
         return steps
     }
@@ -159,7 +162,7 @@ struct NemesisDrawing {
             guard now >= self.recoveredAt else { return nil }
             // In a run, a fault on a role waits for a late one on any member.
             if !fault.needsLeader { fault = fault.aimed(at: [.any]) }
-        } else if self.isDense, fault.canHitGroups, self.random.chance(0.2) {
+        } else if self.mayEndQuorum, fault.canHitGroups, self.random.chance(0.2) {
             fault = fault.aimed(at: self.group())
         }
         guard self.hasRoom(for: fault), self.allows(fault, self.drawn) else { return nil }
@@ -169,6 +172,7 @@ struct NemesisDrawing {
             guard now >= self.changedAt, self.active.contains(where: { $0.end > now + failover })
             else { return nil }
             self.changedAt = now + 8 * failover
+            self.calmUntil = self.active.map(\.end).reduce(now, max) + 2 * failover
         }
         if goesAlone { self.recoveredAt = now + (fault.isInstant ? 0 : duration) + 2 * failover }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
@@ -212,6 +216,15 @@ struct NemesisDrawing {
 
     private var isDense: Bool { self.nemesis.failover != nil }
 
+    /// False if it has an operation that needs a quorum, and on whose result later steps may rely.
+    private var mayEndQuorum: Bool {
+        self.isDense
+            && !self.nemesis.choices.contains {
+                $0.weight > 0 && $0.isDuringFaults != true && FaultKind.operations.contains($0.kind)
+                    && !$0.kind.traits.contains(.maintenance)
+            }
+    }
+
     private func goesAlone(_ fault: Fault) -> Bool {
         self.isDense && self.nemesis.endsOneAtATime && fault.endsProcesses
     }
@@ -224,7 +237,7 @@ struct NemesisDrawing {
 
     /// The order matters: a member may lose power while its disk is slow, but not the other way round.
     private func isHindered(_ fault: Fault, by other: Fault) -> Bool {
-        guard !self.isDense || fault.mayCollide(with: other) else { return false }
+        guard !self.mayEndQuorum || fault.mayCollide(with: other) else { return false }
         return fault.rules.conflicts(with: other.rules)
             || other.has(.excludesLaterFaults) && fault.conflicts(with: other)
     }

@@ -37,6 +37,8 @@ package actor FaultInjector {
     let sabotaged: Set<FaultKind>
 
     private var lastID = 0
+    /// Whether an operation was skipped on whose result later ones may rely.
+    private var hasSkippedOperation = false
     var active: [ActiveFault] = []
     private(set) var finished: [FaultRecord] = []
     private let listener: @Sendable (FaultEvent) -> Void
@@ -153,7 +155,15 @@ package actor FaultInjector {
                 isOptional: isOptional
             )
         } catch  where isOptional {
-            throw FaultSkipped(after: error, isOperation: fault.operation != nil) ?? error
+            let isOperation = fault.operation != nil
+            guard
+                let skipped = FaultSkipped(
+                    after: error,
+                    followsSkippedOperation: isOperation && self.hasSkippedOperation
+                )
+            else { throw error }
+            if isOperation, !fault.has(.maintenance) { self.hasSkippedOperation = true }
+            throw skipped
         }
         self.lastID += 1
         var record = FaultRecord(
@@ -337,7 +347,12 @@ package actor FaultInjector {
         } else {
             await self.probe(id, .after)
         }
-        guard let record = self.fault(id)?.record else { return }
+        guard var record = self.fault(id)?.record else { return }
+        if record.outcome == .ineffective {
+            // With its default election timeout, etcd has a leader again after 2 s.
+            let failover = self.cluster?.promises?.failoverTime ?? .seconds(2)
+            record.excuseFailure(by: self.records, recovery: failover.nanoseconds)
+        }
         self.active.removeAll { $0.id == id }
         self.finished.append(record)
         self.tell(record.outcome == .effective ? .healed : .failed, record)

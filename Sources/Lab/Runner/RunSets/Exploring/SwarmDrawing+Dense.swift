@@ -20,13 +20,13 @@ extension SwarmDrawing {
     }
 
     /// The manual tells users to exclude power losses if their system keeps its data in memory.
-    private var mayLackFiles: Bool { self.excludedKinds.flatMap(\.traits).contains(.cutsPower) }
+    var mayLackFiles: Bool { self.excludedKinds.flatMap(\.traits).contains(.cutsPower) }
 
     /// The experiment with a dense schedule of these kinds.
     ///
     /// Each run has only some of the further means, because all of them at once find less.
-    mutating func dense(
-        _ original: Experiment,
+    mutating func denseExperiment(
+        from original: Experiment,
         of kinds: [FaultKind],
         among possible: [FaultKind],
         on cluster: ResolvedCluster
@@ -36,7 +36,9 @@ extension SwarmDrawing {
         var nemesis = Nemesis(choices: self.denseChoices(of: kinds, among: possible))
         nemesis.pace(failover: failover)
         nemesis.strobesClocks = original.steps.contains(where: \.fault.isStrobe)
-        if self.random.chance(0.4), possible.contains(.slow), hasPeers {
+        // An operation finishes only at a moment without faults.
+        let changesCluster = kinds.contains(where: \.changesCluster)
+        if self.random.chance(0.4), possible.contains(.slow), hasPeers, !changesCluster {
             nemesis.network = .reordered
         }
         nemesis.rotatesLeader =
@@ -47,7 +49,7 @@ extension SwarmDrawing {
             nemesis.opening = .functionTrial
         }
         // A pattern would replace the operations, which only a few seeds have.
-        if !kinds.contains(where: \.changesCluster) {
+        if !changesCluster {
             self.aim(&nemesis, among: possible, on: cluster)
         }
         let spells = if case .staggeredOutage = nemesis.pattern { 0.7 } else { 0.2 }
@@ -139,14 +141,8 @@ extension SwarmDrawing {
         nemesis.choices.removeAll { self.excludedKinds.contains($0.kind) }
         nemesis.endsOneAtATime = self.mayLackFiles
         var experiment = original
-        experiment.seed = self.seed
-        experiment.disturbance = .schedule(
-            nemesis.schedule(
-                members: cluster.members.map(\.name),
-                length: original.duration,
-                seed: self.random.next()
-            )
-        )
+        self.schedule(&experiment, by: nemesis, for: cluster.members, of: cluster)
+        experiment.isSequential = original.isSequential
         return experiment
     }
 }

@@ -41,14 +41,22 @@ extension SwarmDrawing {
             among: possible,
             on: cluster
         )
+        // Without files, a member that restarts before the others have caught up may have the last copy of a write.
+        let mayRestart = !self.mayLackFiles || capabilities.lack(of: .command(.caughtUp)) == nil
         let overlapping = kinds.filter {
             capabilities.mayOverlapFaults($0, replicas: cluster.replicas.count)
+                && (mayRestart || !$0.changesCluster)
         }
         // Programs need the time for their leases, and limits are meant for single faults.
         if self.isDense, overlapping.first == kinds[0], original.programs.isEmpty,
             !original.measuresTimes
         {
-            return self.dense(original, of: overlapping, among: possible, on: cluster)
+            return self.denseExperiment(
+                from: original,
+                of: overlapping,
+                among: possible,
+                on: cluster
+            )
         }
         let length = Self.faultLength(in: original, on: cluster)
         let nemesis = self.shortNemesis(of: kinds, lasting: length, for: original)
@@ -110,7 +118,7 @@ extension SwarmDrawing {
         nemesis.takesChoicesInTurn = true
         // The time of an operation is unknown, and the later steps are drawn for its result.
         if kinds.contains(where: FaultKind.operations.contains) || self.random.chance(0.6) {
-            nemesis.pause = Self.serviceRest
+            nemesis.gap = Self.serviceRest
         }
         if original.outlastsLeases { nemesis.leaseLength = length }
         let instances: [Target] =

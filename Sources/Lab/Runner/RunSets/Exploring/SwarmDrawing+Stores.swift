@@ -12,6 +12,9 @@ extension SwarmDrawing {
         .damagesFiles, .forgetsEntries, .fillsQuota,
     ]
 
+    /// The usual time of a failover with the drawn flags, in nanoseconds.
+    private var storeFailover: Int64 { self.electionTimeout + Self.failoverMin }
+
     /// A few operations, and sometimes a fault or two.
     mutating func sequenceKinds(among possible: [FaultKind]) -> [FaultKind] {
         // A crash point needs other work beside it.
@@ -37,20 +40,20 @@ extension SwarmDrawing {
     /// Each step waits for the recovery from the one before it, as an operator would.
     mutating func sequentialNemesis(of kinds: [FaultKind], on cluster: ResolvedCluster) -> Nemesis {
         var nemesis = Nemesis(choices: kinds.map { self.choice(of: $0, on: cluster) })
-        (nemesis.start, nemesis.pause) = (Self.second, 600 * Self.millisecond)
+        (nemesis.start, nemesis.gap) = (Self.second, 600 * Self.millisecond)
         (nemesis.stepsMax, nemesis.endsWithStart) = (self.one(of: [3, 4, 6]), true)
         nemesis.affinity = 0.7
         return nemesis
     }
 
-    mutating func denseNemesis(
+    mutating func overlappingNemesis(
         of kinds: [FaultKind],
         for experiment: Experiment,
         on cluster: ResolvedCluster
     ) -> Nemesis {
         var nemesis = Nemesis(choices: kinds.map { self.choice(of: $0, on: cluster) })
         // A single member serves nobody until it has elected itself again.
-        let failover = self.electionTimeout + Self.failoverMin
+        let failover = self.storeFailover
         nemesis.pace(failover: cluster.members.count == 1 ? 2 * failover : failover)
         // The time before the first fault gives the checks their evidence.
         (nemesis.start, nemesis.quiet) = (1_500 * Self.millisecond, Self.second)
@@ -89,15 +92,16 @@ extension SwarmDrawing {
         // Short crashes leave time for many. A stall must outlast leases, and a delay must meet its point.
         let keepsDown = kind.sample?.keepsDown == true
         let isDiskTrouble = kind.sample?.disk != nil && !keepsDown
+        let short = 200 * Self.millisecond
         let longest: Int64 =
             if kind.traits.contains(.actsOnlyAtPoint) || isDiskTrouble {
                 self.time(2_000, cluster.members.count == 1 ? 2_000 : 6_000)
             } else if cluster.members.count == 1 {
-                self.time(200)
+                short
             } else if keepsDown {
-                self.time(200, 200, 2_000)
+                self.one(of: [short, short, 2 * self.storeFailover])
             } else {
-                self.time(400, 3_000, 6_000)
+                self.one(of: [self.storeFailover / 2, 3 * Self.second, 6 * Self.second])
             }
         return Nemesis.Choice(kind, weight: self.one(of: [3, 9]), duration: longest / 2...longest)
     }
@@ -108,7 +112,8 @@ extension SwarmDrawing {
         weight: Int
     ) -> [Nemesis.Choice] {
         guard self.random.chance(0.4) else { return [] }
-        let duration = self.time(200, 200, 1_500)
+        let short = 200 * Self.millisecond
+        let duration = self.one(of: [short, short, self.storeFailover * 3 / 2])
         var choice = Nemesis.Choice(
             self.one(of: [.kill, .kill, .pause, .defrag, .compact]),
             weight: weight,

@@ -133,7 +133,7 @@ struct SwarmDrawing {
         let nemesis =
             self.isSequential
             ? self.sequentialNemesis(of: kinds, on: cluster)
-            : self.denseNemesis(of: kinds, for: experiment, on: cluster)
+            : self.overlappingNemesis(of: kinds, for: experiment, on: cluster)
         self.schedule(&experiment, by: nemesis, for: cluster.members, of: cluster)
         if self.isSequential {
             experiment.duration = FaultSchedule(experiment.steps).end + Self.second
@@ -155,7 +155,8 @@ struct SwarmDrawing {
     ) {
         let capabilities = cluster.capabilities(.planned, instances: experiment.instances)
         var nemesis = nemesis
-        (nemesis.releases, nemesis.service) = (self.stores.releases, cluster.plannedService)
+        nemesis.releases = nemesis.releases ?? self.stores.releases
+        nemesis.service = cluster.plannedService
         nemesis.avoidsLeader = cluster.lacks.contains(.leader)
         let schedule = nemesis.schedule(
             members: members.map(\.name),
@@ -163,10 +164,11 @@ struct SwarmDrawing {
             seed: self.random.next()
         ) { [original = experiment] fault, earlier in
             fault.mayFollow(earlier) && capabilities.obstacle(to: fault, after: earlier) == nil
-                && (!original.cutsOffInstance(fault) || original.toleratesCuts)
+                && (!original.cutsOffInstance(fault) || original.toleratesCuts
+                    || original.nemesis != nil)
         }
         experiment.steps = schedule.steps
-        (experiment.seed, experiment.isSequential) = (self.seed, nemesis.pause != nil)
+        (experiment.seed, experiment.isSequential) = (self.seed, nemesis.gap != nil)
     }
 
     func blankExperiment(file: String) -> Experiment {

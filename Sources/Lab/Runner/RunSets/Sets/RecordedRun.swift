@@ -46,7 +46,8 @@ package final class RecordedRun: Sendable {
         let skipped = Set(history.events(of: NoteEvent.self).compactMap(\.event.skipped))
         var experiment = try Experiment.load(file)
         experiment.name = String(sample.experiment.map { $0 == "/" ? "-" : $0 })
-        experiment.steps.removeAll { skipped.contains("\($0)") }
+        let done = FaultSchedule(experiment.steps.filter { !skipped.contains("\($0)") })
+        experiment.steps = done.withoutMissingMembers(of: experiment.steps).steps
         self.experiment = experiment
         let phases = history.events(of: RunPhase.self)
         // A sequential schedule runs later than its times say.

@@ -65,6 +65,15 @@ extension Experiment {
         return copy
     }
 
+    /// Without some steps, and without those that need a member which they add.
+    private func cut(_ remove: (inout [ScheduledFault]) -> Void) -> Experiment {
+        var steps = self.steps
+        remove(&steps)
+        return self.changed {
+            $0.steps = FaultSchedule(steps).withoutMissingMembers(of: self.steps).steps
+        }
+    }
+
     /// With fewer faults, the largest cut first.
     private var cuts: [Experiment] {
         (self.withLastFaults + self.withoutOneKind + self.withFewerFaults).enumerated()
@@ -75,14 +84,14 @@ extension Experiment {
     /// Without all faults of one kind, since those that matter may be far apart in a dense run.
     private var withoutOneKind: [Experiment] {
         self.steps.map(\.fault.kind).distinct.map { kind in
-            self.changed { $0.steps.removeAll { $0.fault.kind == kind } }
+            self.cut { $0.removeAll { $0.fault.kind == kind } }
         }
     }
 
     /// With only the last few of many faults, since a run ends soon after its violation.
     private var withLastFaults: [Experiment] {
         [3, Self.fewFaults].filter { 2 * $0 < self.steps.count }.map { count in
-            self.changed { $0.steps = $0.steps.suffix(count) }
+            self.cut { $0.removeFirst($0.count - count) }
         }
     }
 
@@ -92,7 +101,7 @@ extension Experiment {
         return sequence(first: max(1, count)) { $0 > 1 ? ($0 + 1) / 2 : nil }.prefix(7).flatMap {
             size in
             stride(from: 0, to: count, by: size).map { start in
-                self.changed { $0.steps.removeSubrange(start..<min(count, start + size)) }
+                self.cut { $0.removeSubrange(start..<min(count, start + size)) }
             }
         }
     }

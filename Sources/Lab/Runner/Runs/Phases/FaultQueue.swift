@@ -112,9 +112,10 @@ package final class FaultQueue: Sendable {
         }
         let (one, other) = (self.steps[first.index], self.steps[second.index])
         let mayOverlap = one.mayOvertake && other.mayOvertake
-        // The rules of link faults combine. Only one event must not use up all steps that wait for it.
+        // A link fault with a condition cannot wait for one with a time, and their rules combine.
+        // Two with conditions stay apart, or one event would start them all.
         if mayOverlap, one.fault.link != nil, other.fault.link != nil,
-            one.condition == nil || other.condition == nil
+            (one.condition == nil) != (other.condition == nil)
         {
             return false
         }

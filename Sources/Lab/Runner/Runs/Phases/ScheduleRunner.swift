@@ -352,8 +352,9 @@ final class ScheduleRunner: Sendable {
         }
         let earlier = self.board.snapshot.faults.map(\.id).max() ?? 0
         var fault = trigger.map(step.fault.triggered(by:)) ?? step.fault
+        let mayBeSkipped = step.mayBeSkipped(isAudited: self.session.experiment.isAudited)
+        var since: Int64?
         do {
-            var since: Int64?
             if case .compact(let revision) = fault.operation {
                 since = self.recorder.clock.origin + self.recorder.clock.now
                 let compaction = RecordedCompaction(
@@ -371,7 +372,7 @@ final class ScheduleRunner: Sendable {
                 since: since,
                 holder: fault.targets.contains(.holder) ? try await self.holder() : nil,
                 origin: step.origin,
-                isOptional: step.mayBeSkipped(isAudited: self.session.experiment.isAudited)
+                isOptional: mayBeSkipped
             )
             self.board.note(injection: fault, ofStep: index)
             defer { self.board.note(injection: nil, ofStep: index) }
@@ -391,7 +392,12 @@ final class ScheduleRunner: Sendable {
                 try await self.recordUntestedFiles(of: record.resolved)
             }
             if let failed = record.probes.first(where: { !$0.passed }) {
-                self.audit(failureOf: step.fault, "\(failed.name) \(failed.detail)", record: record)
+                let reason = "\(failed.name) \(failed.detail)"
+                if record.wasLeftOut {
+                    self.noteExcusedFailure(of: step, reason)
+                } else {
+                    self.audit(failureOf: step.fault, reason, record: record)
+                }
             }
             return record
         } catch {
@@ -402,7 +408,20 @@ final class ScheduleRunner: Sendable {
                 $0.id > earlier && $0.fault == fault && $0.outcome != .effective
             }
             if let record { await self.events.take(record) }
-            if record?.wasLeftOut == true { return nil }
+            if record?.wasLeftOut == true {
+                self.noteExcusedFailure(of: step, "\(error)")
+                return nil
+            }
+            // A compaction that fails leaves no record.
+            if mayBeSkipped, record == nil, let since,
+                FaultRecord(id: 0, fault: fault, requestedStart: since).wasDisturbed(
+                    by: records,
+                    recovery: 0
+                )
+            {
+                self.skip(step, because: "it failed during a fault (\(error))")
+                return nil
+            }
             if let record, record.isOperation, let complaint = record.complaint,
                 complaint.contains("\(error)")
             {
@@ -420,6 +439,11 @@ final class ScheduleRunner: Sendable {
             self.audit(failureOf: step.fault, "\(error)", record: mayFail ? nil : record)
             return nil
         }
+    }
+
+    private func noteExcusedFailure(of step: ScheduledFault, _ reason: String) {
+        guard step.fault.runsToCompletion else { return }
+        self.session.note("\"\(step.fault)\" failed during or soon after a fault: \(reason)")
     }
 
     /// Ends the load of an audited run after a failed operation, since the later steps rely on its result.
