@@ -139,7 +139,8 @@ extension ResolvedCluster {
             }
             guard names.count > 1, self.isInstalled == true else {
                 return run(["force-new-cluster", names[0]], isForced: isForced)
-                    + ", which loses only the writes that \(names[0]) lacks. If its files are damaged, \(restore)"
+                    + ", which loses only the writes that \(names[0]) lacks. If the files of \(names[0]) are"
+                    + " damaged, \(restore)"
             }
             return run(["force-new-cluster", "@all"], isForced: isForced)
                 + ", which loses only the writes that no remaining member has. If some files are damaged,"

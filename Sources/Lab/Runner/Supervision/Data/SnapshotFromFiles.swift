@@ -85,7 +85,7 @@ package struct SnapshotFromFiles {
             do {
                 entries[member.name] = try await self.lastEntry(arguments)
             } catch {
-                logs.damage[member.name] = (error as? ClustersError)?.reason ?? "\(error)"
+                logs.damage[member.name] = self.diagnosis(of: member)
             }
             try Task.checkCancellation()
             try Files.remove("\(self.scratch)/\(member.name)")
@@ -136,12 +136,27 @@ package struct SnapshotFromFiles {
 
     private func copy(_ member: ResolvedMember) async throws -> Copy {
         let arguments = try await self.fetch(member, onlyLog: false)
+        guard let entry = try? await self.lastEntry(arguments) else {
+            throw ControlError(
+                "the log of \(member.name) cannot be read (\(self.diagnosis(of: member))). If the quorum cannot"
+                    + " return, give another member to tern force-new-cluster NAME -c \(self.cluster.name)"
+            )
+        }
         return Copy(
             member: member,
             directory: "\(self.scratch)/\(member.name)",
-            entry: try await self.lastEntry(arguments),
+            entry: entry,
             arguments: arguments
         )
+    }
+
+    /// Where to learn why a log cannot be read.
+    ///
+    /// The message about the copy has a temporary path, and advice for members that the lab does not manage.
+    private func diagnosis(of member: ResolvedMember) -> String {
+        let wal = self.cluster.walDirectory(of: member).map { ["--wal-dir=\($0)"] } ?? []
+        let command = ["ternctl", "util", "last-entry", "--data-dir=\(member.dataDirectory)"] + wal
+        return "\(ShellWord.line(command)) on \(self.cluster.shell(of: member).name) says why"
     }
 
     /// Returns the arguments that name the copy.

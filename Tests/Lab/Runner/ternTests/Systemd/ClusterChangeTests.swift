@@ -112,6 +112,17 @@ import Testing
                     exits 3 force-new-cluster n4 $option
                     tr -s ' \n' ' ' <out | grep -q 'n5 has newer data.*force-new-cluster n5'
                 done
+
+                # A damaged log leads to the other survivor.
+                wal=$(echo state/tern/clusters/lab/data/n4/member/wal/*.wal)
+                cp --sparse=always "$wal" intact.wal
+                printf damage | dd of="$wal" bs=1 seek=40 conv=notrunc
+                exits 3 force-new-cluster @all --yes
+                tr -s ' \n' ' ' <out | grep -q 'log of n4 cannot be read.*/data/n4 .*force-new-cluster NAME'
+                exits 3 force-new-cluster n5 --yes
+                tr -s ' \n' ' ' <out | grep -q 'log of n4 cannot be read.*/data/n4 .*force-new-cluster n5 --force'
+                cp intact.wal "$wal"
+
                 exits 0 status
                 exits 0 $(tr -s ' \n' ' ' <out | grep -oP 'tern \Kforce-new-cluster \S+ -c lab') --yes
                 [ "$(value key)" = kept ]
