@@ -206,6 +206,9 @@ package struct ClusterDown: Sendable {
         cluster.wasInstalled = true
         try await self.directory.publish(cluster)
         try Files.remove(self.directory.consentPath)
+        result.kept += cluster.localMembers
+            .filter { !$0.dataDirectory.hasPrefix("\(self.directory.path)/") }
+            .map { "data of \($0.name) in \($0.dataDirectory)" }
         result.kept += InstalledUnits(cluster).remains + ["its state in \(self.directory.path)"]
         return result
     }

@@ -142,6 +142,8 @@ import Testing
                 exits 0 remove n3 --yes
                 exits 0 add n3
                 has_key
+                exits 0 units uninstall lab
+                shows 'data of n1 in /srv/data1'
                 exits 0 down lab -v --yes
                 clean
                 """#
