@@ -141,7 +141,11 @@ struct ProcessControl {
         } catch let error as ControlError {
             guard step.revertsOnFailure, let host, (try? await self.revert(name, on: host)) == true
             else {
-                throw error
+                // A member cannot serve while too many others are lost.
+                guard let status = try? await self.client.status(),
+                    let loss = self.units.loss(in: status)
+                else { throw error }
+                throw ControlError("\(error); \(loss)", exitCode: error.exitCode)
             }
             try await self.revertRecord()
             let reverted = "\(error). It serves with its old settings again"

@@ -182,6 +182,8 @@ import Testing
 
                 # With these routes, ssh fails at once instead of timing out.
                 for n in 1 2; do ip link set host$n down; ip route add unreachable 10.77.0.$n; done
+                exits 3 restart n3 --force
+                tr -s ' \n' ' ' <out | grep -q 'not all members are ready.*force-new-cluster n3 --force'
                 exits 3 force-new-cluster n3 --yes
                 exits 0 force-new-cluster n3 --yes --force
                 [ "$(value key)" = kept ]
