@@ -253,7 +253,7 @@ struct ProcessControl {
 /// A goal would leave a cluster without its quorum, and nobody has agreed to that.
 struct ConsentNeeded: Error {
     let members: [String]
-    /// What to reach once somebody has.
+    /// The goals that give this consent.
     let goals: [ClusterGoal]
 }
 

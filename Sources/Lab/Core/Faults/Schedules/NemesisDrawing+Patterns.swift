@@ -37,7 +37,7 @@ extension NemesisDrawing {
     /// A thread is held for longer than the isolation of its member that follows.
     ///
     /// Both steps name the member, because a hold may depose a leader. The members take turns,
-    /// since nobody knows in advance which of them will lead.
+    /// since the next leader is not known in advance.
     private func holds(
         at point: CrashPoint,
         failover: Int64,

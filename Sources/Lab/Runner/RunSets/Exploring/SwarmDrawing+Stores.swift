@@ -52,7 +52,7 @@ extension SwarmDrawing {
         on cluster: ResolvedCluster
     ) -> Nemesis {
         var nemesis = Nemesis(choices: kinds.map { self.choice(of: $0, on: cluster) })
-        // A single member serves nobody until it has elected itself again.
+        // A single member serves no client until it has elected itself again.
         let failover = self.storeFailover
         nemesis.pace(failover: cluster.members.count == 1 ? 2 * failover : failover)
         // The time before the first fault gives the checks their evidence.
