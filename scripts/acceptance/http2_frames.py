@@ -23,12 +23,16 @@ def frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
     return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
 
 
-def call_frames(stream: int, path: str, request: bytes, scheme: str = "http", ends: bool = True) -> bytes:
-    """The start of a call, with a request that fits in one frame."""
+def headers_frame(stream: int, path: str, scheme: str = "http") -> bytes:
     headers = {":method": "POST", ":scheme": scheme, ":path": path, ":authority": "127.0.0.1",
                "content-type": "application/grpc", "te": "trailers"}
     block = "".join(f"\0{len(name):c}{name}{len(value):c}{value}" for name, value in headers.items()).encode()
-    return (frame(HEADERS, END_HEADERS, stream, block)
+    return frame(HEADERS, END_HEADERS, stream, block)
+
+
+def call_frames(stream: int, path: str, request: bytes, scheme: str = "http", ends: bool = True) -> bytes:
+    """The start of a call, with a request that fits in one frame."""
+    return (headers_frame(stream, path, scheme)
             + frame(DATA, END_STREAM if ends else 0, stream, len(request).to_bytes(5, "big") + request))
 
 

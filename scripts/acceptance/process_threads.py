@@ -30,6 +30,16 @@ def threads(pid: int) -> dict[int, Thread]:
     return found
 
 
+def is_idle(pid: int) -> bool:
+    """Whether all threads sleep, so that none runs or waits for a processor or the disk."""
+    for thread in os.listdir(f"/proc/{pid}/task"):
+        with (contextlib.suppress(FileNotFoundError, ProcessLookupError),
+              open(f"/proc/{pid}/task/{thread}/stat", "rb", buffering=0) as stat):
+            if not stat.read(100).rpartition(b") ")[2].startswith(b"S"):
+                return False
+    return True
+
+
 def cpu_clock(pid: int) -> int:
     """The clock of a process's CPU time, which includes the threads that have ended."""
     clock = ctypes.c_int()
