@@ -16,7 +16,7 @@ WORKING_SET = 10_000
 FIRST_LARGE_KEY = 900_000_000
 # The loads that stand for Kubernetes, with their clients; those of `events` are watchers.
 KUBERNETES = {"lists": 4, "pages": 4, "renewals": 1000, "events": 1000, "transactions": 1000, "steady": 99}
-# Long enough for a new WAL segment of 64 MB.
+# Long enough for large WAL segments.
 STEADY_SECONDS = 20
 
 

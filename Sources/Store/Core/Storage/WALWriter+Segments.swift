@@ -55,8 +55,13 @@ extension WALWriter {
         self.offset = head.count
     }
 
+    /// A quarter of what was written since the start, up to the full size.
+    ///
+    /// Zeroing a full segment takes a tenth of a second, and a restart reads the unused part again.
+    /// Both thus stay in proportion to the member's work.
     private var nextBytes: Int {
-        min(self.segmentBytes, max(Self.segmentBytesFirst, 4 * self.capacity))
+        let units = max(1, self.writtenBytes / 4 / Self.segmentBytesFirst)
+        return min(self.segmentBytes, units * Self.segmentBytesFirst)
     }
 
     /// Whether room for the next segment should be prepared while there is nothing else to do.

@@ -41,10 +41,7 @@ import PlantedBugs
 public struct WALWriter: Sendable {
     /// How large segments of etcd's are, in bytes.
     public static let segmentBytesDefault = 64_000_000
-    /// How large the first segment after a start is at most; each next one is four times as large,
-    /// up to the full size.
-    ///
-    /// Zeroing a full segment takes a tenth of a second, which a member that starts does not have.
+    /// How large the first segments after a start are at most; see `nextBytes`.
     static let segmentBytesFirst = 1 << 20
 
     /// A segment by its name.
@@ -80,6 +77,8 @@ public struct WALWriter: Sendable {
     var encoder: WALRecordEncoder
     var spare = Spare.absent
     var spareBytes = 0
+    /// The bytes of all batches since the start.
+    var writtenBytes = 0
     private var pending: [Entry] = []
     private var pendingState: HardState
     /// Reused for each state record.
@@ -226,6 +225,7 @@ public struct WALWriter: Sendable {
         steps.append(.sync(file))
         #endif
         self.offset += bytes.count
+        self.writtenBytes += bytes.count
         assert(self.offset <= self.capacity)
     }
 

@@ -189,7 +189,7 @@ struct RecoveryTests {
     @Test func `segments begin small and grow, so that a start zeroes little`() throws {
         var disk = SimulatedDisk()
         var steps: [DiskStep] = []
-        var writer = WALWriter(creating: identity, segmentBytes: 8 << 20, into: &steps)
+        var writer = WALWriter(creating: identity, segmentBytes: 3 << 20, into: &steps)
         var rooms: [Int] = []
         for index in 1...200 as ClosedRange<UInt64> {
             writer.set(HardState(term: 1, vote: 1, commit: 0))
@@ -202,9 +202,10 @@ struct RecoveryTests {
             }
         }
         for case .prepare(_, let size) in steps { rooms.append(size) }
-        #expect(rooms == [1, 4, 8, 8, 8].map { $0 << 20 })
+        #expect(rooms == rooms.sorted() && rooms.first == 1 << 20 && rooms.last == 3 << 20)
+        #expect(rooms.reduce(0, +) < 200 * 100_000 * 3 / 2)
         try disk.perform(steps)
-        let found = try #require(try Recovery.open(disk, segmentBytes: 8 << 20))
+        let found = try #require(try Recovery.open(disk, segmentBytes: 3 << 20))
         #expect(found.entries.count == 200)
         #expect(!found.steps.contains { if case .zero = $0 { true } else { false } })
     }

@@ -53,25 +53,31 @@ final class OpenFile: Sendable {
     /// Writes zeros from `lower` up to `upper`; 0 or an error number.
     func zero(_ lower: Int, _ upper: Int) -> Int32 {
         guard lower < upper else { return 0 }
-        let zeros = [UInt8](repeating: 0, count: min(upper - lower, Self.writeBackBytes))
-        var offset = lower
+        let zeros = [UInt8](repeating: 0, count: min(upper - lower, Self.zeroBytes))
+        var (offset, unqueued) = (lower, lower)
         while offset < upper {
             let count = min(upper - offset, zeros.count)
             var code = zeros.withUnsafeBytes {
                 self.write(UnsafeRawBufferPointer(rebasing: $0[..<count]), at: offset)
             }
+            offset += count
             // The sync that follows writes the last piece.
-            if code == 0, offset + count < upper {
-                code = Files.writeBack(self.descriptor, offset..<offset + count)
+            if code == 0, offset - unqueued >= Self.writeBackBytes, offset < upper {
+                code = Files.writeBack(self.descriptor, unqueued..<offset)
+                unqueued = offset
             }
             if code != 0 { return code }
-            offset += count
         }
         return 0
     }
 
     /// What a file is prepared with at least, in bytes.
     private static let reservedBytesMin = 1 << 20
+
+    /// How many zeros are written at once.
+    ///
+    /// Linux can cache them as one folio, all of whose blocks each later write and sync then visits.
+    private static let zeroBytes = 32 << 10
 
     /// How many zeros are queued at the device at once.
     ///
