@@ -218,6 +218,9 @@ class Run:
         batch = max(1, min(128, 300_000 // self.load.value_bytes))
         for first in range(0, self.load.keys, batch):
             self.transact(list(range(first, min(first + batch, self.load.keys))))
+            if first == 0:
+                # Lists of the oldest revision return this transaction's keys, which must be the same in each run.
+                self.drain()
         self.drain()
 
     def watch(self, first_revision: int = 0) -> Iterator[tuple[Any, int]]:

@@ -20,7 +20,8 @@ defragmentation.
 
 A load with a ratio above 1 runs twice more. The exit code is 1 if a median of
 CPU time, memory or size is above 1.1, if a request was refused in any round,
-or if ternd sent less than 0.9 of etcd's bytes, because it then did less work.
+or if ternd sent less than 0.9 of etcd's bytes and over 1 MB less, because it
+then did less work.
 """
 import argparse
 import collections
@@ -36,6 +37,8 @@ from load_run import measure
 
 RATIO_MAX = 1.1
 RECEIVED_MIN = 0.9
+# The order of concurrent writes decides which values a late watcher gets, and so moves a small total.
+MISSING_BYTES_MAX = drawn_loads.VALUE_BYTES_MAX
 # A shorter phase is decided by background work that happens to fall into it.
 PHASE_SECONDS_MIN = 0.2
 COLUMNS = ("fill CPU", "CPU", "phase CPU", "memory", "fresh size", "size", "p99", "received")
@@ -64,12 +67,13 @@ def compare(options: argparse.Namespace, load: Load, certificates: Certificates)
         phases = zip(ours.phase_seconds, theirs.phase_seconds, strict=True)
         ratios = {column: ours.figures[column] / theirs.figures[column] for column in ours.figures}
         phase_ratios = [own / other for own, other in phases if max(own, other) >= PHASE_SECONDS_MIN]
-        return {**ratios, "phase CPU": max(phase_ratios, default=ratios["CPU"]), "refused": len(ours.refusals)}
+        return {**ratios, "phase CPU": max(phase_ratios, default=ratios["CPU"]), "refused": len(ours.refusals),
+                "missing": theirs.figures["received"] - ours.figures["received"]}
 
     rounds = [one_round()]
     while len(rounds) < max(options.rounds, 3 if excessive(rounds[0], 1) else 1):
         rounds.append(one_round())
-    medians = {column: statistics.median(ratios[column] for ratios in rounds) for column in COLUMNS}
+    medians = {column: statistics.median(ratios[column] for ratios in rounds) for column in (*COLUMNS, "missing")}
     return {**medians, "refused": max(ratios["refused"] for ratios in rounds)}
 
 
@@ -105,7 +109,8 @@ def main() -> None:
         print(f"\n{column}: median {median:.2f}, worst {ratios[column]:.2f} with {load.name}\n  {load}")
     if refusing := [load.name for load, ratios in results if ratios["refused"]]:
         refuse(f"ternd refused requests that etcd served: {', '.join(refusing)}", 1)
-    if unequal := [load.name for load, ratios in results if ratios["received"] < RECEIVED_MIN]:
+    if unequal := [load.name for load, ratios in results
+                   if ratios["received"] < RECEIVED_MIN and ratios["missing"] > MISSING_BYTES_MAX]:
         refuse(f"ternd sent far fewer bytes than etcd, so these ratios are invalid: {', '.join(unequal)}", 1)
     if behind := [f"{load.name} ({', '.join(excessive(ratios))})" for load, ratios in results if excessive(ratios)]:
         refuse(f"ratios above {RATIO_MAX}: {'; '.join(behind)}", 1)
