@@ -16,6 +16,21 @@ extension ReplicaCore {
         if let snapshot = self.log.batchDone(number) { self.snapshotSaved(snapshot) }
     }
 
+    /// Whether `diskDone` would let anything proceed; read it after every flush.
+    ///
+    /// A leader can do nothing with its own entries until a follower has them too. Meanwhile the server
+    /// may put that report off until the next input or tick.
+    public var awaitsDisk: Bool {
+        guard self.isLeader, !self.isStopped, self.log.onlyAppends else { return true }
+        let stable = self.raft.stableIndex
+        var needsFollower = false
+        for member in self.raft.progress where member.id != self.id {
+            if member.match > stable { return true }
+            if !member.isLearner { needsFollower = true }
+        }
+        return !needsFollower
+    }
+
     /// Reports durable writes to Raft in order, stopping at one whose snapshot is not installed
     /// yet.
     func completeWrites() {

@@ -42,6 +42,13 @@ struct LogWriting {
         [self.inBatch, self.waiting].joined().allSatisfy { $0.entries.allSatisfy(\.data.isEmpty) }
     }
 
+    /// Whether the batch in flight only appends entries, and nothing is queued behind it.
+    var onlyAppends: Bool {
+        self.waiting.isEmpty && self.snapshotToSave == nil && self.snapshotInBatch == nil
+            && self.wal.state.commit >= self.commitMin && !self.takesSpare
+            && self.inBatch.allSatisfy { $0.messages.isEmpty && $0.snapshot == nil }
+    }
+
     mutating func add(_ write: LogWrite) { self.waiting.append(write) }
 
     /// Makes the next batch persist a commit index of at least `index`, even with nothing else to
