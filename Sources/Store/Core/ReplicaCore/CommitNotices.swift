@@ -8,7 +8,7 @@ public import Raft
 /// lost message. Times are in nanoseconds.
 public struct CommitNotices: Sendable {
     /// The server must call `release` this long after a notice was held, at the latest.
-    public static let holdMax: Int64 = 3_000_000
+    public static let holdMax: Int64 = 10_000_000
     /// The context of a MsgAppResp that waives notices.
     private static let waiver: [UInt8] = [1]
 
