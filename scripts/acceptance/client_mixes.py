@@ -115,14 +115,15 @@ class Stage:
             for key, _ in self.selector.select(left):
                 key.data.step()
         if time.monotonic() - self.began > SEED_SECONDS_MAX:
-            raise AcceptanceError(f"the mix has reached only {self.trial.now:.0f} s after {SEED_SECONDS_MAX} s")
+            error = CheckFailed if self.trial.failures else AcceptanceError
+            raise error(f"the mix has reached only {self.trial.now:.0f} s after {SEED_SECONDS_MAX} s")
         if time.monotonic() - self.ticks[0] > STALL_SECONDS / 2:
             self.trial.late_at = time.monotonic()
         # A process that has ended has no memory to read. Its connections report that.
         with contextlib.suppress(IndexError):
             self.peak_mebibytes = max(self.peak_mebibytes, anonymous_mebibytes(self.member.pid))
         if self.peak_mebibytes > MEBIBYTES_MAX:
-            self.trial.fail("memory", f"the member holds over {MEBIBYTES_MAX} MiB")
+            raise CheckFailed(f"the member holds {self.peak_mebibytes:.0f} MiB")
 
 
 def play(stage: Stage, draw: random.Random) -> None:
