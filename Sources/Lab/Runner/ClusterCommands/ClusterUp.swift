@@ -228,9 +228,9 @@ package struct ClusterUp: Sendable {
             return try await options.securing(described, after: nil)
         }
         try await change.check()
+        try await self.checkCanCertify(change, units)
         var cluster = try await PeerChange(directory: directory, progress: self.progress)
             .planned(from: previous, to: change.new, consent: options.consent)
-        try options.checkCanCertify(cluster, after: previous, units)
         cluster = try await options.securing(cluster, after: previous)
         try ClusterSecrets(cluster).prepare()
         // Whoever completes this change must find the CAs that the record names.
@@ -238,8 +238,23 @@ package struct ClusterUp: Sendable {
         where cluster.authorityCount != previous.authorityCount {
             try await installer.writeAuthorities()
         }
+        for installer in try cluster.installers() {
+            try await installer.saveBackupFlags(of: previous)
+        }
         (try await change.leaveDroppedHosts() + change.notes).forEach(self.progress)
         return cluster
+    }
+
+    func checkCanCertify(_ change: FileChange, _ units: [HostSurvey.Unit]) async throws {
+        try await self.request.installation.checkCanCertify(
+            change.new,
+            after: change.old,
+            down: units.filter { !$0.isActive }.map(\.member.name),
+            command: self.request.installs ? "this command" : self.request.installCommand
+        ) {
+            var recorded = change.old
+            return (try? await self.survey(&recorded, hasRealData: true)) != nil
+        }
     }
 
     private func healQuotaAlarm(in directory: ClusterDirectory) async throws {

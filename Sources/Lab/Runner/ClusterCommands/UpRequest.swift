@@ -30,6 +30,17 @@ package struct UpRequest: Sendable {
     /// Whether ternd runs because this machine has no etcd.
     private(set) var substitutesStore = false
 
+    private var store: StoreChoice?
+    /// The cluster's name, if options that an installation lacks have chosen it.
+    private var chosenName: String?
+
+    /// The installation of the same cluster with the same options.
+    package var installCommand: String {
+        let file = self.chosenName == nil ? ShellWord.quoted(self.source) : "FILE"
+        return "tern units install \(file)" + (self.store.map { " --store \($0)" } ?? "")
+            + (self.chosenName.map { ", where FILE has \"name: \($0)\"" } ?? "")
+    }
+
     var hasFile: Bool { if case .spec = self.definition { true } else { false } }
 
     package init(_ spec: ClusterSpec) {
@@ -53,6 +64,10 @@ package struct UpRequest: Sendable {
         catalog: ClusterCatalog
     ) throws {
         try self.init(word, nodes, name, catalog)
+        self.store = store
+        if case .spec(let spec) = self.definition, name != nil || spec.file == "--nodes" {
+            self.chosenName = spec.name
+        }
         guard let store else {
             guard case .spec(let spec) = self.definition else { return }
             // A record that cannot be read is told of when the cluster is started.
@@ -340,7 +355,7 @@ package struct UpRequest: Sendable {
         guard running.isInstalled != true || running.hasForeignUnits else {
             throw ControlError(
                 "cluster \(running.name) is installed \(difference.phrase); apply the file with"
-                    + " tern units install \(ShellWord.quoted(self.source)), or start it unchanged with tern up \(running.name)",
+                    + " \(self.installCommand), or start it unchanged with tern up \(running.name)",
                 exitCode: 64
             )
         }

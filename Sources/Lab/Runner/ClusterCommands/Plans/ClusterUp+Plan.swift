@@ -39,6 +39,7 @@ extension ClusterUp {
         try await self.checkHosts(of: cluster, after: previous, units)
         if let previous, let change = FileChange(ofLasting: previous, to: cluster) {
             try await change.check()
+            try await self.checkCanCertify(change, units)
             cluster = change.new
         }
         let hosts = try await HostComparison.all(of: cluster)

@@ -1,7 +1,6 @@
 import Basics
-import ClusterModel
+package import ClusterModel
 import Clusters
-import Diagnostics
 import Launchers
 import Platform
 import Supervision
@@ -30,26 +29,41 @@ package struct InstallationOptions: Sendable {
         )
     }
 
-    /// Throws if a member that is down needs a certificate for a new address, and the CA's key is missing.
+    /// Throws if a changed file needs a certificate that this machine cannot issue with these options.
     ///
-    /// A CA cannot be added first, because that restarts the other members while this one is down.
-    func checkCanCertify(
+    /// Adding a CA first keeps the cluster up, but installs it as it is on record. That needs hosts which still
+    /// fit the record, and restarts the other members, so a moved one must not be down. Otherwise the CA must
+    /// come with the file, in the user's `command`.
+    package func checkCanCertify(
         _ cluster: ResolvedCluster,
         after previous: ResolvedCluster,
-        _ units: [HostSurvey.Unit]
-    ) throws {
+        down: [String],
+        command: String,
+        hostsFitRecord: () async -> Bool
+    ) async throws {
         let secrets = ClusterSecrets(previous)
-        guard cluster.tls != nil, secrets.obstacleToIssuing != nil, !self.clientsTrustNewAuthority
+        let hasAuthority = self.addsAuthority || secrets.newestAuthority != nil
+        guard cluster.tls != nil, let obstacle = secrets.obstacleToIssuing,
+            !(self.clientsTrustNewAuthority && hasAuthority)
         else { return }
-        let moved = units.filter { !$0.isActive }.map(\.member).first { member in
+        let moved = cluster.members.first { member in
             let former = previous[member.name]?.advertisePeerURL.host
-            return former != nil && former != member.advertisePeerURL.host
+            return down.contains(member.name) && former != nil
+                && former != member.advertisePeerURL.host
         }
-        guard let moved else { return }
+        guard let member = moved ?? cluster.members.first(where: ClusterSecrets(cluster).lacksName)
+        else { return }
+        let need = "\(member.name) needs a certificate for a new name or address"
+        if moved == nil, await hostsFitRecord() {
+            throw ControlError(
+                "\(need), but \(obstacle). When the members use that CA, run this command again",
+                exitCode: 64
+            )
+        }
         throw ControlError(
-            "\(moved.name) needs a certificate for its new address, but the key of the cluster's CA is not on this"
-                + " machine; copy it to \(secrets.path)/etcd, or run tern down \(cluster.name) and add --new-ca"
-                + " --clients-trust-new-ca to this command, after which all clients must trust the new CA",
+            "\(need), but the key of the cluster's CA is not on this machine; copy it to \(secrets.path)/etcd, or"
+                + " run tern down \(cluster.name) and add --new-ca --clients-trust-new-ca to \(command), after which"
+                + " all clients must trust the new CA",
             exitCode: 64
         )
     }

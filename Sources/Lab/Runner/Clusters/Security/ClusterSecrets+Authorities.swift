@@ -45,7 +45,7 @@ extension ClusterSecrets {
     }
 
     /// The CA that was added last, if its key is here.
-    private var newestAuthority: String? {
+    package var newestAuthority: String? {
         let name = Self.authorityName(self.cluster.authorityCount ?? 1)
         return self.ownAuthorities.contains(name) ? name : nil
     }

@@ -139,7 +139,7 @@ package final class ClusterSecrets: Sendable {
         return urls.map(\.host) + (self.cluster.certificateNames ?? [])
     }
 
-    private func lacksName(of member: ResolvedMember) -> Bool {
+    package func lacksName(of member: ResolvedMember) -> Bool {
         guard let file = try? CertificateFile(self.pair(of: member).certificate) else {
             return false
         }

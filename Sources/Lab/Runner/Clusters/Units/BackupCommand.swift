@@ -17,11 +17,6 @@ package struct BackupCommand: Sendable {
         // One command has one set of TLS files.
         let files = cluster.clientFiles(for: first)
         let members = cluster.voters.filter { cluster.clientFiles(for: $0) == files }
-        let named = files?.named ?? []
-        let neighbour = cluster.members.first { !$0.isLocal } ?? first
-        func onTimersHost(_ secret: String) -> String {
-            cluster.path(ofSecret: secret, for: neighbour)
-        }
         var flags = [
             ServerFlag("keep", "\(schedule.keep)"),
             ServerFlag(
@@ -33,17 +28,11 @@ package struct BackupCommand: Sendable {
         if let prefixes = schedule.churnPrefixes {
             flags.append(ServerFlag("churn-prefix", prefixes.joined(separator: ",")))
         }
-        flags += named.map {
-            ServerFlag($0.name, cluster.tls == nil ? $0.path : onTimersHost($0.path))
-        }
-        if let settings = cluster.clientSettings(for: first), !settings.verifiesServers {
-            flags.append(ServerFlag("insecure-skip-tls-verify", "true"))
-        }
+        flags += Self.tlsFlags(for: first, in: cluster)
         if cluster.users != nil {
             flags.append(ServerFlag("user", "root"))
-            flags.append(
-                ServerFlag("password-file", onTimersHost(ClusterSecrets(cluster).passwordFile))
-            )
+            let path = cluster.pathOnTimersHost(ofSecret: ClusterSecrets(cluster).passwordFile)
+            flags.append(ServerFlag("password-file", path))
         }
         flags += [
             ServerFlag("metrics-file", cluster.backupMetricsPath),
@@ -54,7 +43,26 @@ package struct BackupCommand: Sendable {
         let own = cluster.backsUpLocally ? recorded ?? StoreBinary.ternctl : nil
         self.program = own ?? "/usr/bin/ternctl"
         self.arguments = ["snapshot", "rotate", cluster.snapshotDirectory] + flags.map(\.argument)
-        self.files = cluster.tls == nil ? named.map(\.path) : []
+        self.files = cluster.tls == nil ? (files?.named ?? []).map(\.path) : []
+    }
+
+    static func tlsFlags(for member: ResolvedMember, in cluster: ResolvedCluster) -> [ServerFlag] {
+        var flags = (cluster.clientFiles(for: member)?.named ?? []).map {
+            ServerFlag(
+                $0.name,
+                cluster.tls == nil ? $0.path : cluster.pathOnTimersHost(ofSecret: $0.path)
+            )
+        }
+        if let settings = cluster.clientSettings(for: member), !settings.verifiesServers {
+            flags.append(ServerFlag("insecure-skip-tls-verify", "true"))
+        }
+        return flags
+    }
+}
+
+extension ResolvedCluster {
+    fileprivate func pathOnTimersHost(ofSecret file: String) -> String {
+        self.members.first { !$0.isLocal }.map { self.path(ofSecret: file, for: $0) } ?? file
     }
 }
 

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Clusters
 
 /// The copies of the files with which the members' processes have started.
@@ -7,7 +7,7 @@ import Clusters
 extension UnitInstaller {
     /// The copy of a unit is named by its invocation ID.
     var startedFilesDirectory: String {
-        "\(self.shell.runtimeDirectory)/\(self.cluster.unitPrefix).started"
+        "\(self.shell.runtimeDirectory)/\(self.cluster.startedFilesName)"
     }
 
     func saveStartedFiles() async throws {
@@ -27,6 +27,31 @@ extension UnitInstaller {
         try await self.shell.run(
             ([function] + calls).joined(separator: "\n"),
             for: "saving the running units"
+        )
+    }
+
+    /// Lets the backups reach the running members with the TLS flags from before a change.
+    package func saveBackupFlags(of previous: ResolvedCluster) async throws {
+        let calls = self.members.compactMap { member in
+            BackupScript.savedFlags(of: member, in: self.cluster, after: previous).map {
+                ShellWord.line(["save", self.cluster.unitName(of: member), $0])
+            }
+        }
+        guard self.cluster.keepsRecord, !calls.isEmpty else { return }
+        let directory = ShellWord.quoted(self.startedFilesDirectory)
+        let function = """
+            save() {
+                id=$(systemctl $manager show --value -p InvocationID "$1")
+                file=\(directory)/$id\(BackupScript.flagsSuffix)
+                [ -n "$id" ] && [ ! -e "$file" ] || return 0
+                install -d -m 700 \(directory)
+                printf '%s\\n' "$2" >"$file.new"
+                mv "$file.new" "$file"
+            }
+            """
+        try await self.shell.run(
+            ([function] + calls).joined(separator: "\n"),
+            for: "saving the flags of the backups"
         )
     }
 

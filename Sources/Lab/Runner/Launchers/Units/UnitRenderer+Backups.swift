@@ -12,8 +12,11 @@ extension UnitRenderer {
     /// It runs under the manager's account, which owns the lab's credentials.
     private func backupService(_ command: BackupCommand) -> Unit {
         let directory = self.cluster.backupDirectory
-        let words =
-            [UnitText.listItem(command.program)] + command.arguments.map(UnitText.commandWord)
+        let start =
+            self.cluster.keepsRecord
+            ? BackupScript.unitLines(for: self.cluster) + [UnitText.commandWord(command.program)]
+            : [UnitText.listItem(command.program)]
+        let words = start + command.arguments.map(UnitText.commandWord)
         var lines = [
             "Description=backup of cluster \(self.cluster.name)",
             "StartLimitIntervalSec=0",

@@ -22,7 +22,7 @@ extension ClusterAdmin {
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
         if file == Fault.latestBackup {
-            let cluster = await self.roster.cluster
+            let cluster = await self.roster.running
             let (name, output) = try await BackupTimer.backUp(cluster)
             let lines = output.split(separator: "\n").joined(separator: "; ")
             let loss =
