@@ -59,8 +59,13 @@ package struct PlanRefusal: Error, Sendable, Hashable {
         case newerWrites
         /// This member has a newer log than the survivors; if one of those logs is unread, it only may have.
         ///
+        /// `ends` has the last entry of their logs and of its log, if both are known.
         /// `damage` has the reasons why logs cannot be read, by member.
-        case newerLog(member: String, isCertain: Bool, damage: [String: String] = [:])
+        case newerLog(
+            member: String,
+            ends: Range<ObservedCluster.LogPosition>?,
+            damage: [String: String] = [:]
+        )
     }
 
     package let reason: Reason

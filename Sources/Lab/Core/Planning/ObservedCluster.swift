@@ -35,8 +35,8 @@ package struct ObservedCluster: Codable, Sendable, Hashable {
 
     /// An entry of a log; as in an election, the log with the higher last entry is the newer one.
     package struct LogPosition: Codable, Sendable, Hashable, Comparable {
-        private let term: UInt64
-        private let index: UInt64
+        package let term: UInt64
+        package let index: UInt64
 
         package init(term: UInt64, index: UInt64) {
             self.term = term

@@ -140,10 +140,10 @@ extension ObservedCluster {
         if let own, let newest = others.compactMap(\.lastEntry).max(), newest > own,
             let member = others.first(where: { $0.lastEntry == newest })
         {
-            return .newerLog(member: member.name, isCertain: true, damage: damage)
+            return .newerLog(member: member.name, ends: own..<newest, damage: damage)
         }
         let unread = others.first { own == nil || $0.lastEntry == nil }
-        return unread.map { .newerLog(member: $0.name, isCertain: false, damage: damage) }
+        return unread.map { .newerLog(member: $0.name, ends: nil, damage: damage) }
     }
 
     /// The order in which to stop members: first those that do not serve, and the leader last.

@@ -217,11 +217,12 @@ import Testing
         func refusal(_ name: String, isForced: Bool = false) -> PlanRefusal? {
             Plan(towards: [.restore(.survivors([name]), isForced: isForced)], from: cluster).refusal
         }
-        #expect(refusal("n4")?.reason == .newerLog(member: "n5", isCertain: false))
+        #expect(refusal("n4")?.reason == .newerLog(member: "n5", ends: nil))
         // The longer log is not the newer one.
         cluster.change(["n4"]) { $0.lastEntry = .init(term: 2, index: 9) }
         cluster.change(["n5"]) { $0.lastEntry = .init(term: 3, index: 8) }
-        #expect(refusal("n4")?.reason == .newerLog(member: "n5", isCertain: true))
+        let ends = ObservedCluster.LogPosition(term: 2, index: 9)..<(.init(term: 3, index: 8))
+        #expect(refusal("n4")?.reason == .newerLog(member: "n5", ends: ends))
         let newest = ClusterGoal.restore(.survivors(["n5"]), isForced: areHostsLost)
         #expect(refusal("n4")?.remedy?.goals == [newest])
         #expect(refusal("n5", isForced: areHostsLost) == nil)
@@ -266,9 +267,10 @@ import Testing
         let refusal = self.refusal(toKeep: name, in: cluster)
         #expect(refusal?.remedy?.goals == [.restore(.survivors(["n3"]), isForced: true)])
         let member = ["n1": "n3", "n2": "n1", "n3": "n2"][name] ?? ""
+        let ends = ObservedCluster.LogPosition(term: 2, index: 8)..<(.init(term: 2, index: 9))
         let reason = PlanRefusal.Reason.newerLog(
             member: member,
-            isCertain: name == "n1",
+            ends: name == "n1" ? ends : nil,
             damage: ["n2": "bad checksum"]
         )
         #expect(refusal?.reason == reason)

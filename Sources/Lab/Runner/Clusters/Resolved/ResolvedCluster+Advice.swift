@@ -67,11 +67,10 @@ extension ResolvedCluster {
                 + (refusal.remedy == nil ? "" : force)
         case .newerWrites:
             return "the members may have a quorum, and its latest writes could be lost"
-        case .newerLog(let name, let isCertain, let damage):
+        case .newerLog(let name, let ends, let damage):
             let cause =
-                isCertain
-                ? "\(name) has newer data, which would be lost"
-                : "the lab cannot compare the logs, and \(name) may have newer data, which would be lost"
+                ends.map { "\(name) has newer data, which would be lost: \(Self.lead(of: $0))" }
+                ?? "the lab cannot compare the logs, and \(name) may have newer data, which would be lost"
             let advice = self.advice(for: refusal.remedy)
             guard damage.isEmpty else {
                 let reasons = damage.map { "the log of \($0.key) cannot be read (\($0.value))" }
@@ -83,6 +82,18 @@ extension ResolvedCluster {
         case .unfitRelease(let name): return "the release of \(name) does not fit the cluster"
         case .quorum, .needsConsent, .absentVoter: return "the cluster would lose its quorum"
         }
+    }
+
+    /// Logs of different terms may have diverged, so their indexes give no count.
+    private static func lead(of ends: Range<ObservedCluster.LogPosition>) -> String {
+        let (own, newer) = (ends.lowerBound, ends.upperBound)
+        guard own.term == newer.term else {
+            return
+                "its log ends at entry \(newer.index) of term \(newer.term), and the chosen one at entry"
+                + " \(own.index) of term \(own.term)"
+        }
+        let count = newer.index - own.index
+        return "its log has \(count) more \(count == 1 ? "entry" : "entries")"
     }
 
     /// The commands of a remedy, as a clause.

@@ -156,7 +156,10 @@ package struct SnapshotFromFiles {
     private func diagnosis(of member: ResolvedMember) -> String {
         let wal = self.cluster.walDirectory(of: member).map { ["--wal-dir=\($0)"] } ?? []
         let command = ["ternctl", "util", "last-entry", "--data-dir=\(member.dataDirectory)"] + wal
-        return "\(ShellWord.line(command)) on \(self.cluster.shell(of: member).name) says why"
+        let place = member.remoteHost.map {
+            " on \($0), or on this machine with a copy of those files if \($0) has no ternctl"
+        }
+        return "\(ShellWord.line(command)) says why\(place ?? "")"
     }
 
     /// Returns the arguments that name the copy.

@@ -110,7 +110,7 @@ import Testing
                 rm -r state/tern/clusters/lab/data/n[123]
                 for option in --dry-run --yes; do
                     exits 3 force-new-cluster n4 $option
-                    tr -s ' \n' ' ' <out | grep -q 'n5 has newer data.*force-new-cluster n5'
+                    tr -s ' \n' ' ' <out | grep -q 'n5 has newer data.*its log.*force-new-cluster n5'
                 done
 
                 # A damaged log leads to the other survivor.
