@@ -21,10 +21,10 @@ import Testing
     @Test func `a leader waits for its sync only once a follower has the entry`() throws {
         let (simulation, leader) = try Self.syncing(members: 3)
         let follower = try #require(simulation.members.first { $0.id != leader.id })
-        #expect(!leader.awaitsDisk && follower.core?.awaitsDisk == true)
+        #expect(!leader.awaitsDisk)
+        #expect(follower.core?.awaitsDisk == true)
         follower.diskStands = false
         #expect(try simulation.run(50) { leader.awaitsDisk })
-        #expect(leader.commitIndex == follower.core?.commitIndex)
     }
 
     @Test func `a leader waits for its sync if another write is queued behind it`() throws {

@@ -202,8 +202,12 @@ struct RecoveryTests {
             }
         }
         for case .prepare(_, let size) in steps { rooms.append(size) }
-        #expect(rooms == rooms.sorted() && rooms.first == 1 << 20 && rooms.last == 3 << 20)
-        #expect(rooms.reduce(0, +) < 200 * 100_000 * 3 / 2)
+        let mebibytes: [Int] = rooms.map { $0 >> 20 }
+        #expect(mebibytes == mebibytes.sorted())
+        #expect(Set(mebibytes) == [1, 2, 3])
+        // The entries have 19 MiB.
+        let zeroed: Int = mebibytes.reduce(0, +)
+        #expect(zeroed < 28)
         try disk.perform(steps)
         let found = try #require(try Recovery.open(disk, segmentBytes: 3 << 20))
         #expect(found.entries.count == 200)
