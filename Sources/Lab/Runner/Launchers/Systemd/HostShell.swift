@@ -12,12 +12,10 @@ package struct HostShell: Sendable {
     package let host: String?
     /// Whether the manager is the user's own.
     package let isUser: Bool
-    /// The directory of the socket through which sessions share one ssh connection.
+    /// The socket through which sessions share one ssh connection.
+    var socketPath: String?
+    /// The directory to which that path is relative, because it is limited to 107 bytes.
     var socketDirectory: String?
-    /// The name of that socket.
-    ///
-    /// It is relative, because a socket's path is limited to 107 bytes.
-    var socketName = "ssh"
     /// The network namespace of this machine in which scripts run; nil for that of this process.
     var namespace: NetworkNamespace?
 
@@ -71,7 +69,7 @@ package struct HostShell: Sendable {
             "ClearAllForwardings=yes", "RemoteCommand=none", "LogLevel=ERROR", "ControlPersist=no",
             "ControlMaster=\(isMaster ? "yes" : "no")",
         ]
-        if self.socketDirectory != nil { options.append("ControlPath=\(self.socketName)") }
+        if let path = self.socketPath { options.append("ControlPath=\(path)") }
         let command = LoginShell.command(
             running: script,
             firstLine: isMarked ? LoginShell.marker : ""
@@ -100,7 +98,11 @@ package struct HostShell: Sendable {
         for goal: String,
         within limit: Duration = .seconds(30)
     ) async throws -> String {
-        var plan = self.plan("set -e\n" + script)
+        var shell = self
+        let login = await SharedLogins.ofProcess.login(for: self)
+        defer { withExtendedLifetime(login) {} }
+        if let login { shell.socketPath = login.socketPath }
+        var plan = shell.plan("set -e\n" + script)
         let file = input.map { open($0, O_RDONLY | O_CLOEXEC) }
         if let file, let input {
             guard file >= 0 else { throw PlatformError("opening", input) }
@@ -109,10 +111,11 @@ package struct HostShell: Sendable {
         defer { if let file { close(file) } }
         let operation = "\(goal) on \(self.name)"
         let output = try await CapturedCommand.output(of: plan, for: operation, within: limit)
-        guard self.host != nil else { return output }
+        guard let host = self.host else { return output }
         guard let own = LoginShell.scriptOutput(in: output) else {
             throw ClustersError(operation, "the login shell did not run the command")
         }
+        await SharedLogins.ofProcess.noteAnswer(of: host)
         return own
     }
 }

@@ -8,12 +8,12 @@ struct ShellSession {
     private var output: AsyncStream<[UInt8]>.Iterator
     private var unread: [UInt8] = []
 
-    init(running script: String, on shell: HostShell) async throws {
+    init(running script: String, on shell: HostShell, isMaster: Bool = false) async throws {
         let (questions, answers) = (try Pipe.open(), try Pipe.open())
         defer { close(answers.write) }
         self.input = (questions.read, questions.write)
         self.output = CapturedCommand.chunks(from: answers.read).makeAsyncIterator()
-        var plan = shell.plan(script)
+        var plan = shell.plan(script, isMaster: isMaster)
         plan.standardInput = .descriptor(questions.read)
         plan.standardOutput = .descriptor(answers.write)
         do {

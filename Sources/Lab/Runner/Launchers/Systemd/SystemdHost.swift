@@ -181,7 +181,7 @@ package actor SystemdHost {
         var shell = shell
         shell.socketDirectory = self.runtimeDirectory
         self.connections += 1
-        shell.socketName = "ssh-\(self.connections)"
+        shell.socketPath = "ssh-\(self.connections)"
         let manager = SystemdManager(shell) { [broadcast, logDirectory, weak self] event in
             var event = event
             if event.kind == .started {

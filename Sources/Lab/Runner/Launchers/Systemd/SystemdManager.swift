@@ -96,8 +96,8 @@ actor SystemdManager {
     private func open() async throws -> (BusConnection, complaints: Task<String?, Never>?) {
         let path = "\(self.shell.runtimeDirectory)/systemd/private"
         guard self.shell.host != nil else { return (try BusConnection(path: path), nil) }
-        if let directory = self.shell.socketDirectory {
-            try Files.remove("\(directory)/\(self.shell.socketName)")
+        if let directory = self.shell.socketDirectory, let path = self.shell.socketPath {
+            try Files.remove("\(directory)/\(path)")
         }
         var ends: [Int32] = [-1, -1]
         let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)

@@ -71,7 +71,10 @@ import Testing
                 exits 64 rotate-cert @all --yes
                 shows --new-ca
                 trusts_first() { ssh host1 cat $pki/member-n1.crt | openssl verify -CAfile first.crt; }
+                logins() { ssh host1 journalctl -u ssh | grep -c Accepted; }
+                earlier=$(logins)
                 exits 0 units install lab --new-ca
+                (($(logins) - earlier < 20))
                 trusts_first
                 exits 64 rotate-cert @all
                 shows --clients-trust-new-ca
