@@ -11,11 +11,21 @@ package struct CgroupLimit: Sendable {
 
     /// The numbers in the limit's files, for each of those cgroups.
     package func values(read: (_ path: String) -> String?) -> [[Int]] {
-        let lines = read("/proc/self/cgroup")?.split(separator: "\n") ?? []
-        return lines.flatMap { self.values(ofCgroup: $0, read) }
+        self.cgroups(read: read).map { directory, isVersion2 in
+            let files = isVersion2 ? ["\(self.controller).max"] : self.version1Files
+            let text = files.compactMap { read("\(directory)/\($0)") }.joined(separator: " ")
+            return text.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
+        }
     }
 
-    private func values(ofCgroup line: Substring, _ read: (String) -> String?) -> [[Int]] {
+    package typealias Cgroup = (directory: String, isVersion2: Bool)
+
+    /// The cgroups that may set the limit.
+    package func cgroups(read: (_ path: String) -> String?) -> [Cgroup] {
+        (read("/proc/self/cgroup")?.split(separator: "\n") ?? []).flatMap(self.cgroups(inLine:))
+    }
+
+    private func cgroups(inLine line: Substring) -> [Cgroup] {
         let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         guard fields.count == 3 else { return [] }
         let isVersion2 = fields[1].isEmpty
@@ -23,12 +33,7 @@ package struct CgroupLimit: Sendable {
             return []
         }
         let root: Substring = isVersion2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/\(self.controller)"
-        let files = isVersion2 ? ["\(self.controller).max"] : self.version1Files
         let path = [root] + fields[2].split(separator: "/")
-        return path.indices.map { depth in
-            let directory = path[...depth].joined(separator: "/")
-            let text = files.compactMap { read("\(directory)/\($0)") }.joined(separator: " ")
-            return text.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
-        }
+        return path.indices.map { (path[...$0].joined(separator: "/"), isVersion2) }
     }
 }

@@ -27,13 +27,35 @@ package struct OwnMemory {
 
     /// How much more the process could take: the least that the machine, its cgroups and its limits leave.
     package func freeBytes() -> Int {
-        var free = CgroupLimit.memory.values(read: self.read).compactMap(\.first).map {
-            $0 - self.anonymous
-        }
+        var free = CgroupLimit.memory.cgroups(read: self.read).compactMap(self.freeBytes(in:))
         if let available = MachineMemory.availableBytes(read: self.read) { free.append(available) }
         if let limit = Self.limit(RLIMIT_DATA) { free.append(limit - self.data) }
         if let limit = Self.limit(RLIMIT_AS) { free.append(limit - self.virtual) }
         return free.min() ?? .max
+    }
+
+    /// What a cgroup's limit leaves beside all its processes; nil without a limit.
+    ///
+    /// The kernel throttles a cgroup at `memory.high`, and reclaims its caches before it does.
+    private func freeBytes(in cgroup: CgroupLimit.Cgroup) -> Int? {
+        func words(_ name: String) -> [Substring] {
+            self.read("\(cgroup.directory)/memory.\(name)")?.split(whereSeparator: \.isWhitespace)
+                ?? []
+        }
+        func number(_ name: String) -> Int? { words(name).first.flatMap { Int($0) } }
+        let limits = cgroup.isVersion2 ? ["max", "high"] : ["limit_in_bytes"]
+        // Version 1 shows a huge number for no limit.
+        guard let limit = limits.compactMap(number).min(), limit < 1 << 60 else { return nil }
+        let caches: [Substring] =
+            cgroup.isVersion2
+            ? ["active_file", "inactive_file", "slab_reclaimable"]
+            : ["total_active_file", "total_inactive_file"]
+        let statistics = words("stat")
+        var used = number(cgroup.isVersion2 ? "current" : "usage_in_bytes") ?? 0
+        for (name, value) in zip(statistics, statistics.dropFirst()) where caches.contains(name) {
+            used -= Int(value) ?? 0
+        }
+        return limit - max(used, self.anonymous)
     }
 
     /// Nil without a limit.

@@ -23,6 +23,33 @@ import Testing
                     "/sys/fs/cgroup/memory/a/memory.limit_in_bytes": "\(150 << 20)\n",
                 ], 50
             ),
+            (
+                [
+                    "/proc/self/cgroup": "0::/\n",
+                    "/sys/fs/cgroup/memory.max": "\(500 << 20)\n",
+                    "/sys/fs/cgroup/memory.high": "\(128 << 20)\n",
+                ], 28
+            ),
+            // Other processes take 150 MiB, and caches 40.
+            (
+                [
+                    "/proc/self/cgroup": "0::/a\n",
+                    "/sys/fs/cgroup/memory.max": "\(300 << 20)\n",
+                    "/sys/fs/cgroup/memory.high": "max\n",
+                    "/sys/fs/cgroup/memory.current": "\(290 << 20)\n",
+                    "/sys/fs/cgroup/memory.stat":
+                        "file \(99 << 20)\ninactive_file \(30 << 20)\nactive_file \(10 << 20)\n",
+                ], 50
+            ),
+            (
+                [
+                    "/proc/self/cgroup": "4:memory:/\n",
+                    "/sys/fs/cgroup/memory/memory.limit_in_bytes": "\(300 << 20)\n",
+                    "/sys/fs/cgroup/memory/memory.usage_in_bytes": "\(290 << 20)\n",
+                    "/sys/fs/cgroup/memory/memory.stat":
+                        "inactive_file \(5 << 20)\ntotal_inactive_file \(40 << 20)\n",
+                ], 50
+            ),
         ] as [([String: String], Int)]
     )
     func `free memory is what the machine and every cgroup leave`(
