@@ -37,6 +37,7 @@ extension HTTP2Handler {
     /// The connection may now be idle or stalled for a long time.
     private final func releaseOutput() {
         if self.output.capacity > Self.idleOutputBytesMax { self.output = ByteBuffer() }
+        self.outputPaused()
     }
 
     /// Goes on once the loop has looked at its other connections.
@@ -107,7 +108,7 @@ extension HTTP2Handler {
     }
 
     private final func closeIfDone(_ context: ChannelHandlerContext) {
-        guard !self.isClosed else { return }
+        guard !self.isClosed, !self.lingers else { return }
         let isDone =
             nghttp2_session_want_read(self.session) == 0
             && nghttp2_session_want_write(self.session) == 0

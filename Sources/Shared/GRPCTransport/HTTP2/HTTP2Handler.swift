@@ -71,6 +71,8 @@ class HTTP2Handler: ChannelInboundHandler {
     /// The channel reports a change of its writability from within a write.
     final var isHandingOver = false
     final var closesAfterFlush = false
+    /// Whether the peer is left to close, because closing would discard output that it has yet to read.
+    final var lingers = false
     /// Bytes handed to the channel since the connection began.
     final var handedBytes = 0
     /// Shared by all connections of a loop that has other work too.
@@ -131,6 +133,8 @@ class HTTP2Handler: ChannelInboundHandler {
     func connectionClosed() {}
     func writePromise(upTo offset: Int) -> EventLoopPromise<Void>? { nil }
     func flushed() {}
+    /// The channel or the peer's windows take no more, or all has been sent.
+    func outputPaused() {}
     var hasLongOutput: Bool { false }
 
     // Streams.

@@ -21,9 +21,16 @@ struct OutboundMessages {
         init(_ bytes: SharedBytes) { self.bytes = bytes }
     }
 
+    /// Up to this size, messages that wait are joined in one buffer.
+    private static let joinedBytesMax = 16 << 10
+    /// Up to this size, the rest of a message that waits lets go of its shared blocks.
+    private static let copiedRestBytesMax = 32 << 10
+
     private var head: Chunk?
     private var tail: [Chunk?] = []
     private var tailStart = 0
+    /// Where the chunks of `tail` begin that `detach` has not seen.
+    private var detachedEnd = 0
 
     /// Bytes not yet written, prefixes included.
     private(set) var byteCount = 0
@@ -74,6 +81,40 @@ struct OutboundMessages {
         self = OutboundMessages()
     }
 
+    /// Copies what would keep much more memory alive than its own, for messages that have to wait.
+    mutating func detach() {
+        guard var head = self.head.take() else { return }
+        if head.prefixLeft == 0, let rest = head.shared, rest.bytes.count <= Self.copiedRestBytesMax
+        {
+            rest.bytes.read(atMost: rest.bytes.count, into: &head.bytes)
+            head.shared = nil
+        }
+        head.bytes = head.bytes.detached
+        self.head = head
+        var end = max(self.detachedEnd, self.tailStart)
+        for index in end..<self.tail.count {
+            guard var chunk = self.tail[index].take() else { continue }
+            if end > self.tailStart, Self.join(&chunk, to: &self.tail[end - 1]) { continue }
+            chunk.bytes = chunk.bytes.detached
+            self.tail[end] = chunk
+            end += 1
+        }
+        self.tail.removeLast(self.tail.count - end)
+        self.detachedEnd = end
+    }
+
+    /// Appends a short chunk to the one before, because a buffer of its own would take several times its size.
+    private static func join(_ chunk: inout Chunk, to earlier: inout Chunk?) -> Bool {
+        let count = (earlier?.bytes.readableBytes ?? 0) + 5 + chunk.bytes.readableBytes
+        guard count <= Self.joinedBytesMax, chunk.shared == nil, earlier?.shared == nil,
+            var joined = earlier.take()
+        else { return false }
+        _ = Self.writePrefix(of: &chunk, atMost: 5, into: &joined.bytes)
+        joined.bytes.writeBuffer(&chunk.bytes)
+        earlier = joined
+        return true
+    }
+
     /// Writes exactly `count` bytes, which must not be more than `byteCount`.
     mutating func write(_ count: Int, into output: inout ByteBuffer) {
         precondition(count <= self.byteCount, "asked for \(count) of \(self.byteCount) bytes")
@@ -120,9 +161,10 @@ struct OutboundMessages {
         self.tailStart += 1
         if self.tailStart == self.tail.count {
             self.tail.removeAll(keepingCapacity: true)
-            self.tailStart = 0
+            (self.tailStart, self.detachedEnd) = (0, 0)
         } else if self.tailStart >= 64, self.tailStart * 2 >= self.tail.count {
             self.tail.removeFirst(self.tailStart)
+            self.detachedEnd = max(0, self.detachedEnd - self.tailStart)
             self.tailStart = 0
         }
     }

@@ -29,6 +29,8 @@ final class ServerCall: HTTP2Stream {
     /// Bytes of this unary call's response that count against the connection's limit.
     var countedBytes = 0
     var observer: (any OutputObserver)?
+    /// Whether it is in its handler's `changedCalls`.
+    var hasChangedOutput = false
 
     /// Whether the response's header fields are submitted, and whether its status is settled.
     var hasResponse = false
@@ -71,6 +73,7 @@ final class ServerCall: HTTP2Stream {
         self.isUnary = false
         self.countedBytes = 0
         self.observer = nil
+        self.hasChangedOutput = false
         self.hasResponse = false
         self.isAnswered = false
         self.failure = nil

@@ -43,7 +43,7 @@ extension ServerHandler {
         call.outbound.append(response)
         call.outboundEnded = true
         self.recount(call)
-        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
+        self.noteQueued(call)
         self.startResponse(call, headers: [])
     }
 
@@ -62,8 +62,20 @@ extension ServerHandler {
     func continueAnswer(_ call: ServerCall, with piece: ByteBuffer) {
         guard !call.isAnswered else { return }
         call.outbound.appendPiece(piece)
-        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
+        self.noteQueued(call)
         if call.outbound.missingBytes == 0 { self.end(call, nil) } else { self.resumeData(call) }
+    }
+
+    private func noteQueued(_ call: ServerCall) {
+        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
+        self.detachIfUnsent(call)
+    }
+
+    /// Has the call's messages copied out of larger blocks, if the next flush leaves them waiting.
+    private func detachIfUnsent(_ call: ServerCall) {
+        guard !call.hasChangedOutput else { return }
+        call.hasChangedOutput = true
+        self.changedCalls.append(call.key)
     }
 
     /// Counts what a unary call has yet to send against the connection's limit.
@@ -123,7 +135,7 @@ extension ServerHandler {
         } else {
             call.outbound.append(message)
         }
-        call.observer?.noteOutput(sentBytes: 0, hasUnsent: true)
+        self.noteQueued(call)
         // A client that asks and does not read must not take the whole process's memory.
         if self.isConnectionFull, call.bridge == nil,
             call.outbound.byteCount >= self.options.streamSendBufferBytes
@@ -269,6 +281,7 @@ extension ServerHandler {
             self.hasRoom(call, below: self.options.streamSendBufferBytes / 2 + 1)
         else { return }
         call.owesWritable = false
+        self.detachIfUnsent(call)
         // The handler will send, which must not happen inside nghttp2's own sending.
         let key = call.key
         self.loop.assumeIsolated().execute {

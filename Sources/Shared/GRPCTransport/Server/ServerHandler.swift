@@ -24,12 +24,16 @@ final class ServerHandler: HTTP2Handler {
     /// Complete HTTP requests that wait for those to shrink.
     var waitingExchanges: [StreamKey] = []
 
+    /// The calls whose output has changed since it last paused.
+    var changedCalls: [StreamKey] = []
+
     // The ping policy's state; see `pingReceived`.
     private var pingStrikes = 0
     private var lastPingAt: NIODeadline?
     private var hasSentSincePing = false
 
     private var shutdown = Shutdown.none
+    private var isStopping = false
     private var handshakeTimer: Scheduled<Void>?
 
     private enum Shutdown {
@@ -75,17 +79,18 @@ final class ServerHandler: HTTP2Handler {
 
     override func started() {
         let none = UInt8(NGHTTP2_FLAG_NONE.rawValue)
-        let settings = [
-            Self.setting(
-                NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS,
-                self.options.maxConcurrentStreams
-            ),
-            Self.setting(
-                NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
-                UInt32(self.options.streamWindowBytes)
-            ),
-            Self.setting(NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, UInt32(Self.headerBytesMax)),
-        ]
+        let settings =
+            [
+                Self.setting(
+                    NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS,
+                    self.options.maxConcurrentStreams
+                ),
+                Self.setting(
+                    NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
+                    UInt32(self.options.streamWindowBytes)
+                ),
+                Self.setting(NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, UInt32(Self.headerBytesMax)),
+            ] + StreamPriority.settings
         nghttp2_submit_settings(self.session, none, settings, settings.count)
         let window = Int32(self.options.connectionWindowBytes)
         nghttp2_session_set_local_window_size(self.session, none, 0, window)
@@ -122,6 +127,7 @@ final class ServerHandler: HTTP2Handler {
         let stream = self.allocate()
         stream.id = streamID
         nghttp2_session_set_stream_user_data(self.session, streamID, self.userData(stream))
+        StreamPriority.makeIncremental(streamID, of: self.session)
         return 0
     }
 
@@ -163,6 +169,7 @@ final class ServerHandler: HTTP2Handler {
 
     override func dataSent(_ stream: HTTP2Stream, count: Int) {
         self.hasSentSincePing = true
+        if self.isStopping, self.hasLongOutput { self.lingers = true }
         self.noteSent(unsafeDowncast(stream, to: ServerCall.self), count)
     }
 
@@ -176,6 +183,16 @@ final class ServerHandler: HTTP2Handler {
     override func flushed() {
         self.dispatchWaiting()
         self.resumeExchanges()
+    }
+
+    override func outputPaused() {
+        guard !self.changedCalls.isEmpty else { return }
+        for key in self.changedCalls {
+            guard let call = self.call(key) else { continue }
+            call.hasChangedOutput = false
+            if call.outbound.byteCount > 0 { call.outbound.detach() }
+        }
+        self.changedCalls.removeAll(keepingCapacity: true)
     }
 
     override var hasLongOutput: Bool {
@@ -261,6 +278,7 @@ final class ServerHandler: HTTP2Handler {
     func shutDownGracefully() {
         guard !self.isClosed, self.shutdown == .none else { return }
         self.shutdown = .announced
+        self.isStopping = true
         nghttp2_submit_shutdown_notice(self.session)
         var payload = Self.shutdownPing
         withUnsafeBytes(of: &payload) { bytes in
