@@ -3,12 +3,15 @@
     stalled-lists      16 threads, 100 MB, 1,000 stalled lists and ten bursts: under 600 MiB, and less afterwards
     frozen-connection  1,500 unread responses of 0.9 MB, to reads and writes, take little memory, and all arrive
     many-small-reads   nor do unread responses of 60 KB on many connections end a member under a memory limit
-    kept-lists         a list that a compaction has buffered, or a large sorted one, holds up no other read
+    kept-lists         lists that a compaction waits for, or a large sorted one, hold up no other read
     crowd              under a memory limit, stalled reads are ended for a healthy one; a slow one and a watch are not
     large-transaction  a read of 300 MB through the gateway takes little memory, and fails no put
     busy-readers       lists that are being read survive a compaction
     busy-watcher       so does a watcher that is busy for a while, with a few events or with many
     trickle            a list and a watch that trickle delay a compaction, but not for ever
+    frozen-watchers    their unsent events keep none of those alive that other watchers have read
+    watcher-crowd      under a memory limit, 300 frozen watchers of a large event hold up no small one
+    graceful-stop      a list and a deletion's response that are being read are completed
 
 ETCD_CLIENT_THREADS sets the threads of all but the first. The logs of a check that did not pass are kept.
 Exit status: 0 passed, 1 failed, 3 could not be checked.
@@ -19,6 +22,7 @@ import contextlib
 import functools
 import http.client
 import itertools
+import signal
 import sys
 import threading
 import time
@@ -131,11 +135,11 @@ def require_empty_budget(member: Member) -> None:
         raise CheckFailed("clients that are gone still hold a part of the budget") from None
 
 
-def compact(client: Client, timeout: float = 120) -> float:
-    """Compacts all history, and returns the seconds until it was deleted."""
+def compact(client: Client, timeout: float = 120, physical: bool = True) -> float:
+    """Compacts all history, and returns the seconds that this took; if `physical`, until it was deleted."""
     revision = client.put(b"other", b"", timeout=60).header.revision
     began = time.monotonic()
-    client.compact(revision, timeout=timeout)
+    client.compact(revision, physical=physical, timeout=timeout)
     return time.monotonic() - began
 
 
@@ -208,15 +212,14 @@ def begin(connection: Connection) -> Connection:
 
 def kept_lists(options: argparse.Namespace, directory: str) -> str:
     with running(options, directory) as (member, client):
-        everything, other = fill(client, b"list", 110, MEGABYTE), fill(client, b"key", 1, 100_000)
-        paused = begin(ask(member, everything, window=DEFAULT_WINDOW))
-        compact(client)
-        paused.call(RANGE, other)
-        paused.grant(3, MEGABYTE)
-        while not paused.responses[3].has_ended:
-            paused.read_frame()
-        require_whole(paused, 100_000)
-        require(paused.responses[1].received > 110 * MEGABYTE, "the buffered list is incomplete")
+        everything, other = fill(client, b"list", 20, MEGABYTE), fill(client, b"key", 1, 100_000)
+        lists = [begin(ask(member, everything, window=DEFAULT_WINDOW)) for _ in range(10)]
+        compact(client, physical=False)
+        time.sleep(0.5)
+        require(metric(member, "tern_response_budget_used_bytes") < 30 * MEGABYTE, "the lists were buffered")
+        require_whole(ask(member, everything), 20 * MEGABYTE)
+        for paused in lists:
+            require_whole(paused, 20 * MEGABYTE)
         fill(client, b"list", 280, MEGABYTE)
         descending_by_value = message({5: 2, 6: 4})
         paused = begin(ask(member, everything + descending_by_value, window=DEFAULT_WINDOW))
@@ -224,12 +227,12 @@ def kept_lists(options: argparse.Namespace, directory: str) -> str:
         time.sleep(STALL_SECONDS + 1)
         require_whole(paused, 280 * MEGABYTE)
         require_empty_budget(member)
-    return "both lists and the reads beside them are complete"
+    return "the lists and the reads beside them are complete"
 
 
-def watch(member: Member, key: bytes) -> Connection:
-    connection = Connection(member.address, DEFAULT_WINDOW)
-    connection.call(WATCH, message({1: message({1: key})}), ends=False)
+def watch(member: Member, key: bytes, revision: int = 0, window: int = DEFAULT_WINDOW, streams: int = 1) -> Connection:
+    connection = Connection(member.address, window)
+    connection.call(WATCH, message({1: message({1: key, 3: revision})}), streams, ends=False)
     return begin(connection)
 
 
@@ -315,10 +318,11 @@ def busy_watcher(options: argparse.Namespace, directory: str) -> str:
         stopped = [watch(member, b"stopped") for _ in range(14)]
         write_events(client, b"stopped", 20, MEGABYTE)
         seconds = compact(client, timeout=25)
-        # Beside them, a few events are still buffered, so the compaction finishes before the watcher reads.
+        # Beside them, it still waits for one that is busy for a moment.
         watcher = watch(member, b"few")
         write_events(client, b"few", 10, 100_000)
-        compact(client)
+        compact(client, physical=False)
+        time.sleep(0.5)
         require_events(watcher, MEGABYTE)
         for watcher in stopped:
             watcher.close()
@@ -328,7 +332,7 @@ def busy_watcher(options: argparse.Namespace, directory: str) -> str:
 
 def trickle(options: argparse.Namespace, directory: str) -> str:
     with running(options, directory) as (member, client):
-        reader = ask(member, fill(client, b"list", 220, MEGABYTE), window=DEFAULT_WINDOW)
+        reader = ask(member, fill(client, b"list", 30, MEGABYTE), window=DEFAULT_WINDOW)
         watcher = watch(member, b"watched")
         write_events(client, b"watched", 30, MEGABYTE)
         with repeating(lambda: reader.read_more(16_384), 0.1), repeating(lambda: watcher.read_more(16_384), 0.1):
@@ -338,9 +342,71 @@ def trickle(options: argparse.Namespace, directory: str) -> str:
     return f"the compaction took {seconds:.1f} s"
 
 
+def frozen_watchers(options: argparse.Namespace, directory: str) -> str:
+    with running(options, directory) as (member, client):
+        before, frozen = anonymous_mebibytes(member.pid), []
+        for number in range(8):
+            key = b"key%d" % number
+            frozen.append(watch(member, key, window=1))
+            live = watch(member, key, window=LARGEST_WINDOW, streams=70)
+            for count in range(1, 65):
+                client.put(key, b"v" * 900, timeout=60)
+                while live.responses[1].received < 900 * count:
+                    live.read_frame()
+            live.close()
+        growth = anonymous_mebibytes(member.pid) - before
+        require(growth < 16, f"the member grew by {growth:.0f} MiB")
+        for watcher in frozen:
+            require_events(watcher, 900 * 64)
+    return f"the member grew by {growth:.0f} MiB"
+
+
+def watcher_crowd(options: argparse.Namespace, directory: str) -> str:
+    with running(options, directory, wrapper=MEMORY_LIMIT) as (member, client):
+        first = client.put(b"large", b"v" * MEGABYTE, timeout=60).header.revision
+        client.put(b"few", b"v" * 1000, timeout=60)
+        with observed(member) as sizes:
+            # Each catches up by itself, so none shares its event with another.
+            frozen = [watch(member, b"large", first) for _ in range(300)]
+            require(metric(member, "tern_response_budget_waiting_calls"), "no watcher waits for room")
+            require_events(watch(member, b"few", first), 1000)
+        growth = max(sizes) - sizes[0]
+        require(growth < 100, f"the member grew by {growth:.0f} MiB")
+        for watcher in frozen[:-1]:
+            watcher.close()
+        require_events(frozen[-1], MEGABYTE)
+        require_empty_budget(member)
+    return f"the member grew by {growth:.0f} MiB"
+
+
+def graceful_stop(options: argparse.Namespace, directory: str) -> str:
+    with Cluster(options.store, directory) as cluster:
+        member = cluster.start().members[0]
+        everything = fill(Client(member.endpoint), b"list", 40, 100_000)
+        reader, deleter = begin(ask(member, everything, window=DEFAULT_WINDOW)), Connection(member.address)
+        with_previous_values = message({3: 1})
+        deleter.call("/etcdserverpb.KV/DeleteRange", everything + with_previous_values)
+        begin(deleter)
+        member.signal(signal.SIGTERM)
+        began, deleted = time.monotonic(), deleter.responses[1]
+        # The window holds back the list, and the socket the deletion's response.
+        try:
+            for step in range(1, 21):
+                time.sleep(max(0, began + step / 10 - time.monotonic()))
+                reader.read_more(200_000)
+                while deleted.received < step * 200_000 and not deleted.has_ended:
+                    deleter.read_frame()
+            require_whole(reader, 4 * MEGABYTE)
+            require_whole(deleter, 4 * MEGABYTE)
+        except ConnectionError as error:
+            raise CheckFailed(f"after {time.monotonic() - began:.1f} s: {error}") from None
+        eventually("the member has ended", lambda: not member.running)
+    return f"the stop took {time.monotonic() - began:.1f} s"
+
+
 if __name__ == "__main__":
     usage = checks.parser(__doc__)
     sys.exit(checks.run_chosen(
         [stalled_lists, frozen_connection, many_small_reads, kept_lists, crowd,
-         large_transaction, busy_readers, busy_watcher, trickle],
+         large_transaction, busy_readers, busy_watcher, trickle, frozen_watchers, watcher_crowd, graceful_stop],
         usage, usage.parse_args()))

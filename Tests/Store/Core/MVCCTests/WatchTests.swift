@@ -453,6 +453,42 @@ struct WatchTests {
         #expect(told.contains { $0.canceled } == isGivenUp)
     }
 
+    @Test func `a compaction can stop waiting for a watcher whose stream is not blocked`() throws {
+        let keyspace = Keyspace(MemoryBackend())
+        keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8)))
+        keyspace.blockStream(1, true, delaysCompaction: true)
+        for _ in 0..<3 { try Self.put(keyspace, "k") }
+        try keyspace.compact(4)
+        keyspace.blockStream(1, false)
+        #expect(keyspace.compactionWaitsForWatchers)
+        keyspace.stopWaitingForWatchers()
+        #expect(!keyspace.compactionWaitsForWatchers)
+        while keyspace.watchStep() {}
+        #expect(Self.taken(keyspace).last?.compactRevision == 4)
+    }
+
+    @Test
+    func `events above the limit are withheld until their stream is exempt, and none is lost`()
+        throws
+    {
+        let keyspace = Keyspace(MemoryBackend())
+        let key = String(repeating: "k", count: 1_000)
+        keyspace.watch(1, WatchCreateRequest(key: Array(key.utf8)))
+        keyspace.watch(2, WatchCreateRequest(key: Array("small".utf8)))
+        keyspace.limitWatchMessages(to: 500)
+        for key in [key, "small", key] { try Self.put(keyspace, key) }
+        let revisions = { Self.taken(keyspace).flatMap(\.events).map(\.kv?.modRevision) }
+        #expect(keyspace.watchMessages.withheld.map(\.stream) == [1])
+        #expect(revisions() == [3])
+        for isExempt in [false, true] {
+            keyspace.exemptFromLimit(1, isExempt)
+            keyspace.blockStream(1, false)
+            while keyspace.watchStep() {}
+            #expect(keyspace.watchMessages.withheld.isEmpty == isExempt)
+            #expect(revisions() == (isExempt ? [2, 4] : []))
+        }
+    }
+
     @Test func `a compaction that passes a revision being read cancels its watchers`() throws {
         let keyspace = try Self.afterLargeRevision()
         #expect(keyspace.watchStep(bytesMax: 50_000))

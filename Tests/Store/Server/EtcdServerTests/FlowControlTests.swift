@@ -146,7 +146,7 @@ import Testing
     }
 
     @Test(arguments: [RPC.range, RPC.txn])
-    func `a long answer waits for its reader, and holds up neither calls nor compaction`(
+    func `a long answer waits for its reader, holds up no call, and survives a compaction`(
         path: String
     ) async throws {
         let fixture = try await ternd()
@@ -162,13 +162,10 @@ import Testing
         for key in UInt8(1)...20 {
             try await Self.call(connection, RPC.put, PutRequest(key: [key]))
         }
+        try await Self.call(connection, RPC.compact, CompactionRequest(revision: 41))
+        // The compaction buffers nothing for it.
+        try await Task.sleep(for: .milliseconds(300))
         #expect(sent() < 5e6)
-
-        try await Self.call(
-            connection,
-            RPC.compact,
-            CompactionRequest(revision: 41, physical: true)
-        )
         let kvs: [KeyValue]
         if path == RPC.txn {
             let answer: TxnResponse = try await Self.next(long)
@@ -210,23 +207,49 @@ import Testing
         }
     }
 
-    @Test func `a compaction buffers only so much for clients that do not read`() async throws {
+    @Test func `a defragmentation ends a compaction's wait for clients, and frees the space`()
+        async throws
+    {
         let fixture = try await ternd()
         let member = fixture.members[0]
         let connection = try await Self.connect(member)
-        try await Self.fill(connection, megabytes: 40)
-        // The second round shows that the first has given its room back.
-        for (count, revision) in [(6, Int64(42)), (2, 43)] {
-            var stalled: [GRPCClientStream] = []
-            for _ in 0..<count { stalled.append(try await Self.stall(connection, member)) }
-            try await Self.call(connection, RPC.put, PutRequest(key: [100]))
-            let compaction = CompactionRequest(revision: revision, physical: true)
-            try await Self.call(connection, RPC.compact, compaction)
-            var codes: [GRPCStatusCode?] = []
-            for stream in stalled { codes.append(await Self.status(of: stream)) }
-            #expect(codes.allSatisfy { $0 == .ok || $0 == .unavailable }, "\(codes)")
-            #expect(codes.contains(.unavailable) == (count == 6), "\(codes)")
+        let watch = try await Self.watch(connection, [WatchCreateRequest(key: [0], rangeEnd: [0])])
+        try await Self.fill(connection, megabytes: 20)
+        let long = try await Self.stall(connection, member)
+        try await Self.call(
+            connection,
+            RPC.deleteRange,
+            DeleteRangeRequest(key: [0], rangeEnd: [0])
+        )
+        try await Self.call(connection, RPC.compact, CompactionRequest(revision: 22))
+        let began = ContinuousClock.now
+        try await Self.call(connection, RPC.defragment, DefragmentRequest())
+        // The clients count as stalled only after 10 s.
+        #expect(began.duration(to: .now) < .seconds(8))
+        #expect(Self.metric("etcd_mvcc_db_total_size_in_bytes", member) < 1e6)
+        #expect(await Self.status(of: long) == .unavailable)
+        while (try await Self.next(watch) as WatchResponse).compactRevision != 22 {}
+        await connection.close()
+    }
+
+    @Test func `paused watchers count against the budget, and their shared event counts once`()
+        async throws
+    {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        let connection = try await Self.connect(member)
+        var streams: [GRPCClientStream] = []
+        let request = WatchCreateRequest(key: [1])
+        for _ in 0..<10 {
+            streams.append(try await Self.watch(connection, [request, request, request]))
         }
+        try await Self.fill(connection, megabytes: 1)
+        let used = { Self.metric("tern_response_budget_used_bytes", member) }
+        #expect((1e6..<2e6).contains(used()))
+        for stream in streams {
+            for _ in 0..<3 { _ = try await stream.next() }
+        }
+        #expect(try await eventually { used() == 0 })
         await connection.close()
     }
 

@@ -73,6 +73,15 @@ extension Keyspace {
         return self.watches.awaitedStreams.filter { self.needs($0, doomed) }.sorted()
     }
 
+    /// Lets the compaction pass the watchers that it waits for, on any stream.
+    public func stopWaitingForWatchers() {
+        guard let doomed = self.revisionsToPurge else { return }
+        for slot in self.watches.watchers.indices
+        where self.watches.watchers[slot]?.needs(doomed) == true {
+            self.watches.watchers[slot]?.isDeferred = false
+        }
+    }
+
     /// The revisions that the next `compactStep` would make unreadable for watchers, if any.
     private var revisionsToPurge: ClosedRange<Int64>? {
         guard let revision = self.compacting, revision > self.purgedRevision else { return nil }
@@ -204,10 +213,12 @@ extension Keyspace {
         for slot in slots.sorted() {
             guard let watcher = self.watches.watchers[Int(slot)], let group = watcher.batchGroup
             else { continue }
-            self.send(batch.groups[group].list, to: watcher, slot, header)
+            let isSent = self.send(batch.groups[group].list, to: watcher, slot, header)
+            if !isSent { self.watches.watchers[Int(slot)]?.batchGroup = nil }
         }
         for slot in slots {
-            guard let watcher = self.watches.watchers[Int(slot)] else { continue }
+            guard let watcher = self.watches.watchers[Int(slot)], watcher.batchGroup != nil
+            else { continue }
             self.watches.watchers[Int(slot)]?.batchGroup = nil
             self.watches.watchers[Int(slot)]?.next = max(watcher.next, next)
             guard max(watcher.next, next) > self.currentRevision else { continue }

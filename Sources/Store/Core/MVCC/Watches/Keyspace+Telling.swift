@@ -107,7 +107,10 @@ extension Keyspace {
                 guard let event else { preconditionFailure("event \(told) was not encoded") }
                 live.list.append(event, at: self.currentRevision)
             }
-            self.send(live.list, to: watcher, slot, header)
+            guard self.send(live.list, to: watcher, slot, header) else {
+                self.delay(slot)
+                continue
+            }
             self.watches.watchers[Int(slot)]?.next = self.currentRevision + 1
         }
     }
@@ -120,9 +123,19 @@ extension Keyspace {
     }
 
     /// Sends a watcher the events of a list from its next revision on, in one message or in fragments.
-    func send(_ list: EventList, to watcher: Watcher, _ slot: UInt32, _ header: [UInt8]) {
+    ///
+    /// Returns false if they are withheld instead.
+    func send(_ list: EventList, to watcher: Watcher, _ slot: UInt32, _ header: [UInt8]) -> Bool {
         var rest = list.positions(from: watcher.next)
-        guard !rest.isEmpty else { return }
+        guard !rest.isEmpty else { return true }
+        let bytes = list.byteCount(rest)
+        if bytes > self.watches.messageBytesMax,
+            self.watches.streams[watcher.stream]?.isExempt == false
+        {
+            self.blockStream(watcher.stream, true, delaysCompaction: true)
+            self.watchMessages.withheld.append((watcher.stream, bytes))
+            return false
+        }
         self.watches.watchers[Int(slot)]?.wasTold = true
         self.counts.events &+= rest.count
         // Reserve 13 bytes for the fields `watch_id` and `fragment`.
@@ -136,5 +149,6 @@ extension Keyspace {
                 writer.bool(7, !rest.isEmpty)
             }
         }
+        return true
     }
 }

@@ -15,6 +15,10 @@ extension Keyspace {
     /// Whether any unsynced watcher is waiting for `watchStep`.
     public var hasWatchersBehind: Bool { !self.watches.behind.isEmpty }
 
+    public func hasWatchersBehind(on stream: UInt64) -> Bool {
+        self.watches.streams[stream]?.behind ?? 0 > 0
+    }
+
     /// The number of watchers on all streams, and how many of them are unsynced.
     public var watcherCounts: (all: Int, behind: Int) {
         (self.watches.count, self.watches.behind.count + self.watches.parkedCount)
@@ -110,6 +114,16 @@ extension Keyspace {
         } else {
             self.watches.unblock(stream)
         }
+    }
+
+    /// Limits the events that a watcher gets at once.
+    ///
+    /// One that would get more gets none. Its stream is blocked and listed in `WatchMessages.withheld`,
+    /// and the caller unblocks it when it has lifted the limit or exempted the stream.
+    public func limitWatchMessages(to bytes: Int) { self.watches.messageBytesMax = bytes }
+
+    public func exemptFromLimit(_ stream: UInt64, _ isExempt: Bool) {
+        self.watches.streams[stream]?.isExempt = isExempt
     }
 
     /// Sends a progress notification as soon as all of the stream's watchers are synced.

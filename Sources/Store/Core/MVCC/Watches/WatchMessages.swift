@@ -21,6 +21,8 @@ public struct WatchMessages: Sendable {
 
     /// In the order in which they must be sent.
     public internal(set) var messages: [Message] = []
+    /// The streams that were blocked for a message above the limit, and the size of its events.
+    public internal(set) var withheld: [(stream: UInt64, bytes: Int)] = []
     private var writer = WireWriter()
     /// The size of the events encoded for synced watchers since the last `removeAll`.
     var encodedBytes = 0
@@ -41,6 +43,7 @@ public struct WatchMessages: Sendable {
     /// Removes all messages, keeping the buffers' capacity.
     public mutating func removeAll() {
         self.messages.removeAll(keepingCapacity: true)
+        if !self.withheld.isEmpty { self.withheld = [] }
         self.writer.removeAll()
         self.encodedBytes = 0
     }
@@ -69,7 +72,10 @@ public struct WatchMessages: Sendable {
             }
         }
         guard isShared else { return }
-        self.messages[self.messages.count - 1].events = list.events[positions]
+        // A slice keeps all events of the list alive.
+        let events = list.events[positions]
+        let isWhole = positions == list.events.indices
+        self.messages[self.messages.count - 1].events = isWhole ? events : Array(events)[...]
         self.messages[self.messages.count - 1].eventBytes = byteCount
     }
 }

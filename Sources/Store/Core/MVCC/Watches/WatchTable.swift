@@ -39,6 +39,8 @@ struct WatchTable: Sendable {
     var streams: [UInt64: WatchStream] = [:]
     /// The blocked streams that may delay a compaction.
     var awaitedStreams: Set<UInt64> = []
+    /// See `Keyspace.limitWatchMessages`.
+    var messageBytesMax = Int.max
     var index = WatchIndex()
     /// The unsynced watchers, except those parked on a blocked stream, in the order in which they
     /// are served.

@@ -55,6 +55,8 @@ struct WatchStream: Sendable {
     /// The number of unsynced watchers on this stream.
     var behind = 0
     var isBlocked = false
+    /// Whether `WatchTable.messageBytesMax` does not apply to it.
+    var isExempt = false
     /// Unsynced watchers that are set aside while the stream is blocked, so that catch-up skips
     /// them.
     var parked: [UInt32] = []

@@ -19,7 +19,7 @@ struct Call {
     let isRedirectable: Bool
     /// Whether another member made it, which counts it, and looks for the leader if this one is none.
     let isPeers: Bool
-    let client: ResponseLedger.Client
+    let client: ResponseAccount.Client
     let caller: Caller
     let way: CallWay
 }

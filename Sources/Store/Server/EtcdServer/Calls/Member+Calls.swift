@@ -42,7 +42,7 @@ extension Member {
             demandsLeader: context.metadata.demandsLeader,
             isRedirectable: self.noteAttempt(context, request) == .redirect,
             isPeers: behalf != nil,
-            client: ResponseLedger.Client(of: context),
+            client: ResponseAccount.Client(of: context),
             caller: behalf ?? self.caller(context),
             way: way
         )

@@ -2,11 +2,15 @@ import Access
 import EtcdAPI
 import NIOCore
 import PeerTransport
+import Platform
 import ReplicaCore
 
 extension Member {
     /// How long the calls of clients may go on after they were told to leave.
     private static let drainTime: TimeAmount = .milliseconds(500)
+    /// How long responses that are being read may go on, and the nanoseconds without progress that end this.
+    private static let deliveryTime: TimeAmount = .seconds(5)
+    private static let deliveryPauseMax: Int64 = 1_500_000_000
 
     /// Hands over leadership, sends the clients away, makes durable what is applied, and ends.
     ///
@@ -37,6 +41,7 @@ extension Member {
     /// watch again, and gives the watch up if a stopping member refuses the login.
     private func drain(until closed: EventLoopFuture<Void>, _ body: @escaping () -> Void) {
         self.endWatches()
+        let deliveryEnd = NIODeadline.now() + Self.deliveryTime
         let done = self.loop.makePromise(of: Void.self)
         closed.cascade(to: done)
         let timer = self.loop.assumeIsolated().scheduleTask(in: Self.drainTime) {
@@ -44,7 +49,16 @@ extension Member {
         }
         done.futureResult.assumeIsolated().whenComplete { _ in
             timer.cancel()
-            body()
+            self.awaitDeliveries(until: deliveryEnd, body)
+        }
+    }
+
+    private func awaitDeliveries(until end: NIODeadline, _ body: @escaping () -> Void) {
+        guard .now() < end,
+            self.budget.isDelivering(within: Self.deliveryPauseMax, at: MonotonicClock.now())
+        else { return body() }
+        self.loop.assumeIsolated().scheduleTask(in: .milliseconds(100)) {
+            self.awaitDeliveries(until: end, body)
         }
     }
 

@@ -1,6 +1,7 @@
 import EtcdAPI
 import GRPCTransport
 import NIOCore
+import Platform
 import ReplicaCore
 
 /// An answer that the core makes in pieces.
@@ -13,8 +14,6 @@ struct LongAnswer {
     var missingBytes = 0
     /// Its part of the budget, which covers the latest piece.
     var share: ResponseShare?
-    /// Whether the share covers all of the rest instead, so that it need not wait for the client.
-    var isBuffered = false
 }
 
 /// Long answers, which the core makes as fast as their connections take them.
@@ -38,12 +37,12 @@ extension Member {
         else { return }
         let length = buffered.count + remainder
         var answer = LongAnswer(outlet: outlet, missingBytes: length)
-        switch self.findRoom(for: token, bytes: buffered.count, as: .list) {
+        switch self.findRoom(for: token, bytes: buffered.count, as: .largeRead) {
         case .uncounted: break
         case .admitted(let share):
             answer.share = share
-            // One large sort must leave room for other reads.
-            self.budget.keep(min(sortingBytes, self.budget.ledger.bytesMax / 4), for: share)
+            guard sortingBytes > ResponseBudget.smallBytesMax else { break }
+            self.budget.keep(self.budget.share(ofMemory: sortingBytes, for: .largeRead), for: share)
         case .postponed: return
         }
         self.longAnswers[token] = answer
@@ -54,26 +53,14 @@ extension Member {
     }
 
     private func resume(answer token: UInt64) {
-        guard let answer = self.longAnswers[token], !answer.isBuffered else { return }
+        guard let answer = self.longAnswers[token] else { return }
         guard let share = answer.share else { return self.unblock(token) }
-        self.budget.awaitNextChunk(share) { self.unblock(token) }
+        self.budget.awaitNextChunk(share, at: MonotonicClock.now()) { self.unblock(token) }
     }
 
     private func unblock(_ token: UInt64) {
         self.core.blockAnswer(token, false)
         self.scheduleTurn()
-    }
-
-    /// Called while a compaction or a received snapshot waits for a blocked answer.
-    func hurry(answer token: UInt64, isOverdue: Bool) {
-        guard let answer = self.longAnswers[token], let share = answer.share else { return }
-        if answer.missingBytes <= self.budget.ledger.spareRoom {
-            self.budget.keep(answer.missingBytes, for: share)
-            self.longAnswers[token]?.isBuffered = true
-            self.unblock(token)
-        } else if isOverdue || share.isStalled {
-            self.giveUp(token, .unreadResponse)
-        }
     }
 
     private func send(_ piece: ResponseBytes, _ outlet: any PieceOutlet, _ token: UInt64) {
@@ -85,10 +72,8 @@ extension Member {
             return
         }
         outlet.send(piece)
-        guard let answer = self.longAnswers[token], !answer.isBuffered else { return }
-        if let share = answer.share {
-            self.budget.resize(share, to: piece.count)
-        }
+        guard let answer = self.longAnswers[token] else { return }
+        if let share = answer.share { self.budget.resize(share, to: piece.count) }
         if !outlet.isWritable { self.core.blockAnswer(token, true) }
     }
 
@@ -101,9 +86,7 @@ extension Member {
         self.countSent(bytes: last.count, call.method)
         self.noteEnd(of: call, .ok)
         let piece = answer.missingBytes == 0 ? answer.buffered : last
-        if let share = answer.share, !answer.isBuffered {
-            self.budget.resize(share, to: piece.count)
-        }
+        if let share = answer.share { self.budget.resize(share, to: piece.count) }
         outlet.send(piece)
     }
 

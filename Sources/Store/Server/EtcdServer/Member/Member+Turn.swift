@@ -19,7 +19,8 @@ extension Member {
         defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
         let holdsWrites = self.postponeWritesIfGathering()
-        self.core.limitChunks(to: self.budget.ledger.chunkBytesMax)
+        self.core.limitChunks(to: self.budget.chunkBytesMax)
+        self.core.keyspace.limitWatchMessages(to: self.budget.watchMessageBytesMax)
         self.core.flush(into: &self.effects, holdsWrites: holdsWrites) {
             self.pending.isRedirectable($0)
         }
@@ -53,6 +54,7 @@ extension Member {
         if let reason = self.effects.stop { self.stop(because: reason) }
         if self.effects.hasMore { self.scheduleNextTurn() }
         if self.core.wantsTurn { self.scheduleTurn() }
+        self.resumeDefragmentations()
         self.scheduleSlowClientCheck()
         self.setAlarm()
     }
@@ -83,8 +85,8 @@ extension Member {
             }
             let begun = self.takeLongAnswer(reply.token)
             let unsent = (begun?.buffered.count ?? 0) + message.count
-            if unsent > ResponseLedger.uncountedBytesMax, case .message = reply.result {
-                let kind = ResponseLedger.Kind(wholeReadOf: unsent)
+            if unsent > ResponseBudget.uncountedBytesMax, case .message = reply.result {
+                let kind = ResponseAccount.Kind(wholeReadOf: unsent)
                 let admission = self.findRoom(for: reply.token, bytes: unsent, as: kind)
                 if case .postponed = admission { continue }
             }
@@ -143,16 +145,19 @@ extension Member {
 
     private func tellWatchers() {
         let told = self.core.keyspace.watchMessages.messages
-        guard !told.isEmpty else { return }
+        let withheld = self.core.keyspace.watchMessages.withheld
+        guard !told.isEmpty || !withheld.isEmpty else { return }
         self.send(watchMessages: told, TurnOutput(self.core.keyspace.watchMessages.bytes))
         self.core.keyspace.watchMessages.removeAll()
+        for (stream, bytes) in withheld { self.watchStreams[stream]?.awaitTurn(for: bytes) }
     }
 
     private func send(watchMessages: [WatchMessages.Message], _ bytes: consuming TurnOutput) {
+        var shared = SharedEvents()
         for message in watchMessages {
             let events = SharedBytes(message.events, count: message.eventBytes)
             let start = bytes.buffer(for: message.range)
-            self.watchStreams[message.stream]?.send(start, events.count > 0 ? events : nil)
+            self.watchStreams[message.stream]?.send(start, events.count > 0 ? events : nil, &shared)
         }
     }
 

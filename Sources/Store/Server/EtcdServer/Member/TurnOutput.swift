@@ -2,7 +2,7 @@ import NIOCore
 
 /// The encoded messages of one turn, from which each takes its buffer.
 ///
-/// Neighbouring messages share a block, which is small because one unsent slice keeps all of it.
+/// Neighbouring messages share a block. One slice keeps all of it, so a port copies a message that has to wait.
 struct TurnOutput {
     private static let blockBytes = 64 << 10
 

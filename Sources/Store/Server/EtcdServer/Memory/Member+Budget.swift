@@ -12,6 +12,8 @@ struct SlowClientCheck {
     var delayedSince: Int64?
     /// The rows that compactions had examined at the last check.
     var examinedRows = 0
+    /// The defragmentations that wait for a compaction, oldest first.
+    var defragmentations: [(since: Int64, resume: () -> Void)] = []
     /// How many ended reads the log has told of, and when it may tell of more.
     var loggedCount = 0
     var nextLogAt = NIODeadline.distantPast
@@ -23,6 +25,8 @@ extension Member {
     /// How many nanoseconds slow clients may delay a compaction, and the installation of a snapshot.
     private static let compactionDelayMax: Int64 = 30_000_000_000
     private static let installationDelayMax: Int64 = 5_000_000_000
+    /// The same for a defragmentation, whose caller may wait only for etcdctl's default of 5 s.
+    private static let defragmentationDelayMax: Int64 = 500_000_000
 
     /// What becomes of a response whose size is known.
     enum Admission {
@@ -42,10 +46,10 @@ extension Member {
             return self.core.request(token, request, by: call.caller)
         }
         let bytes = self.core.returnedBytes(of: request)
-        guard bytes > ResponseLedger.smallBytesMax else {
+        guard bytes > ResponseBudget.smallBytesMax else {
             return self.core.request(token, request, by: call.caller)
         }
-        let account = ResponseLedger.Account(.write, of: call.client)
+        let account = ResponseAccount(.write, of: call.client)
         guard let share = self.budget.admit(bytes, to: account) else {
             return self.wait(for: bytes, in: account, request, of: call, token)
         }
@@ -53,11 +57,11 @@ extension Member {
     }
 
     /// Finds room for a response that has been built, and gives its port the share.
-    func findRoom(for token: UInt64, bytes: Int, as kind: ResponseLedger.Kind) -> Admission {
+    func findRoom(for token: UInt64, bytes: Int, as kind: ResponseAccount.Kind) -> Admission {
         guard let reservation = self.pending.takeReservation(token),
             case .call(let call)? = self.pending.waiter(token)
         else { return .uncounted }
-        let account = ResponseLedger.Account(kind, of: call.client)
+        let account = ResponseAccount(kind, of: call.client)
         guard let share = reservation.share ?? self.budget.admit(bytes, to: account) else {
             if self.takeLongAnswer(token) != nil { self.core.cancel(token) }
             self.wait(for: bytes, in: account, reservation.request.afterReadIndex, of: call, token)
@@ -70,7 +74,7 @@ extension Member {
 
     private func wait(
         for bytes: Int,
-        in account: ResponseLedger.Account,
+        in account: ResponseAccount,
         _ request: ReplicaRequest,
         of call: Call,
         _ token: UInt64
@@ -128,14 +132,26 @@ extension Member {
         self.logger.warn(
             "ended stalled reads, because the memory for responses is short",
             .number("reads since the last line", count),
-            .number("budget-bytes", self.budget.ledger.bytesMax)
+            .number("budget-bytes", self.budget.bytesMax)
         )
     }
 
-    /// Gets the reads and watches out of the way of a compaction or a received snapshot.
-    ///
-    /// What they still need is buffered if there is room. Otherwise they go on while they make progress,
-    /// but not beyond the longest delay.
+    /// Calls `resume` when no compaction is under way, and keeps clients from delaying that.
+    func finishCompaction(then resume: @escaping () -> Void) {
+        guard self.core.keyspace.isCompacting else { return resume() }
+        self.slowClients.defragmentations.append((MonotonicClock.now(), resume))
+    }
+
+    /// Called in each turn.
+    func resumeDefragmentations() {
+        guard !self.slowClients.defragmentations.isEmpty,
+            !self.core.keyspace.isCompacting || self.core.isStopped
+        else { return }
+        for (_, resume) in exchange(&self.slowClients.defragmentations, with: []) { resume() }
+    }
+
+    /// Gives up the reads and watches that a compaction or a received snapshot waits for, once they have
+    /// stalled or the longest delay is over.
     private func limitDelayByClients() {
         let isWaiting = self.core.isWaitingForClients
         let examinedRows = self.core.keyspace.counts.examinedRows
@@ -148,10 +164,17 @@ extension Member {
         self.slowClients.delayedSince = since
         let delayMax =
             self.core.isInstallingSnapshot ? Self.installationDelayMax : Self.compactionDelayMax
-        let isOverdue = now - since >= delayMax
-        for token in self.core.delayingAnswers { self.hurry(answer: token, isOverdue: isOverdue) }
-        for number in self.core.keyspace.streamsDelayingCompaction {
-            self.watchStreams[number]?.hurry(isOverdue: isOverdue)
+        let defragmentationDelay = now - (self.slowClients.defragmentations.first?.since ?? now)
+        let isOverdue =
+            now - since >= delayMax || defragmentationDelay >= Self.defragmentationDelayMax
+        for token in self.core.delayingAnswers
+        where isOverdue || self.longAnswers[token]?.share?.isStalled == true {
+            self.giveUp(token, .unreadResponse)
+        }
+        if isOverdue { self.core.keyspace.stopWaitingForWatchers() }
+        for number in self.core.keyspace.streamsDelayingCompaction
+        where self.watchStreams[number]?.isStalled == true {
+            self.core.blockStream(number, true, delaysCompaction: false)
         }
         self.scheduleTurn()
     }

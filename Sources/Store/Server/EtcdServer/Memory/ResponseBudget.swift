@@ -1,102 +1,136 @@
 package import NIOCore
+import Platform
 
 /// The memory for the responses that a member has built and its clients have not taken, on all threads.
 ///
-/// It hands out shares by the rules of its `ResponseLedger`, queues the calls that have to wait, and ends
-/// stalled reads for them. Confined to the consensus thread (Sources/Store/README.md).
+/// It hands out shares of a `ResponsePool` for each kind of response, and ends stalled responses when their
+/// pool is short. Confined to the consensus thread (Sources/Store/README.md).
 package final class ResponseBudget {
-    package typealias Account = ResponseLedger.Account
+    /// Reads of up to this size are not counted, because an open call takes about as much by itself.
+    static let uncountedBytesMax = 4 << 10
+    static let smallBytesMax = 64 << 10
+    /// For how many nanoseconds a list or a watch that has had its turn goes on ahead of those that wait.
+    package static let turnTime: Int64 = 2_000_000_000
+    private static let sizes = (4 << 20)...(256 << 20)
+    private static let chunkCapacities = (64 << 10)...(512 << 10)
 
     private struct Entry {
-        weak let share: ResponseShare?
-        let account: Account
+        /// Nil for memory that other shares keep.
+        weak var share: ResponseShare?
+        let account: ResponseAccount
         var bytes = 0
-        var keptBytes = 0
+        /// The part of `bytes` that its pool counts.
+        var countedBytes = 0
+        var kept: [ResponseShare] = []
+        /// Nil until a long read first asks for another chunk in its turn.
+        var turnEnd: Int64?
+        var awaitsChunk = false
     }
 
-    private struct Waiter {
-        let bytes: Int
-        let isWanted: () -> Bool
-        let resume: (ResponseShare) -> Void
-    }
-
-    package private(set) var ledger = ResponseLedger()
+    package private(set) var bytesMax = 0
+    package private(set) var usedBytes = 0
     package private(set) var endedCount = 0
+    private let pools = ResponseAccount.Kind.allCases.map { _ in ResponsePool() }
     private var entries: [UInt64: Entry] = [:]
     private var lastID: UInt64 = 0
-    /// The calls that have not begun, and their accounts in the order of their turns.
-    private var waiters: [Account: CircularBuffer<Waiter>] = [:]
-    private var turns = CircularBuffer<Account>()
-    /// The room at which none of them could begin; nil once one of their accounts has shrunk.
-    private var refusedAt: (room: Int, otherRoom: Int)?
-    /// The reads that wait between two chunks.
-    ///
-    /// They go first.
-    private var paused = CircularBuffer<() -> Void>()
     private let released: ReleasedShares
+    /// When a port last let go of a large response, whose end may still have been in its buffers.
+    private var lastDeliveryAt: Int64?
 
     package init(on loop: any EventLoop) {
         self.released = ReleasedShares(on: loop)
         self.released.onRelease.value = { [weak self] in self?.update() }
+        self.follow(freeBytes: .max)
     }
 
-    package var waitingCount: Int {
-        self.waiters.values.reduce(self.paused.count) { $0 + $1.count }
+    private func pool(_ kind: ResponseAccount.Kind) -> ResponsePool { self.pools[kind.rawValue] }
+
+    package var waitingCount: Int { self.pools.reduce(0) { $0 + $1.waitingCount } }
+
+    /// Whether responses wait, or fill a pool.
+    var isContended: Bool { self.pools.contains { $0.hasWaiters || $0.room <= 0 } }
+
+    /// Chunks shrink with the room, so that many long reads fit.
+    ///
+    /// A quarter of the buffer is for the last row.
+    var chunkBytesMax: Int {
+        let capacity = (self.pool(.largeRead).room / 384).roundedUpToPowerOfTwo
+        return Self.limit(capacity, to: Self.chunkCapacities) / 4 * 3
     }
 
-    /// Whether responses hold up others, or exceed the budget.
-    var isContended: Bool { self.hasWaiters || self.ledger.room < 0 }
+    /// A watch stream has to wait for its turn with a larger message.
+    var watchMessageBytesMax: Int { self.pool(.watch).room > 0 ? .max : Self.smallBytesMax }
 
-    private var hasWaiters: Bool { !self.turns.isEmpty || !self.paused.isEmpty }
-
+    /// Sets the budget to a third of the memory that the process could take if it held no responses.
     package func follow(freeBytes: Int) {
-        self.ledger.follow(freeBytes: freeBytes)
+        let countedBytes = self.pools.reduce(0) { $0 + $1.usedBytes }
+        self.bytesMax = Self.limit(freeBytes / 3 + countedBytes / 3, to: Self.sizes)
+        for kind in ResponseAccount.Kind.allCases {
+            self.pool(kind).bytesMax = self.bytesMax / 8 * kind.eighths
+        }
         self.update()
+    }
+
+    private static func limit(_ value: Int, to range: ClosedRange<Int>) -> Int {
+        min(max(value, range.lowerBound), range.upperBound)
     }
 
     // Shares.
 
     /// A share for a response; nil if it has to wait.
-    package func admit(_ bytes: Int, to account: Account) -> ResponseShare? {
+    package func admit(_ bytes: Int, to account: ResponseAccount) -> ResponseShare? {
         self.update()
-        guard self.waiters[account] == nil, self.ledger.hasRoom(in: account) else { return nil }
-        return self.makeShare(bytes, in: account)
+        return self.pool(account.kind).admits(account) ? self.share(bytes, in: account) : nil
     }
 
-    /// An empty share for the events that a watch stream buffers.
-    package func shareForWatch(of client: ResponseLedger.Client) -> ResponseShare {
-        self.makeShare(0, in: Account(.watch, of: client))
-    }
-
-    package func bytes(of share: ResponseShare) -> Int { self.entries[share.id]?.bytes ?? 0 }
-
-    package func resize(_ share: ResponseShare, to bytes: Int) { self.resize(share.id, to: bytes) }
-
-    /// Adds bytes that a long read keeps until its end, and that do not count against its connection.
-    package func keep(_ bytes: Int, for share: ResponseShare) {
-        guard self.entries[share.id] != nil else { return }
-        self.entries[share.id]?.keptBytes += bytes
-        self.ledger.keptBytes += bytes
-    }
-
-    private func makeShare(_ bytes: Int, in account: Account) -> ResponseShare {
+    /// A share for messages that cannot wait, because they have been sent.
+    package func share(_ bytes: Int, in account: ResponseAccount) -> ResponseShare {
         self.lastID += 1
         let share = ResponseShare(id: self.lastID, released: self.released)
         self.entries[share.id] = Entry(share: share, account: account)
-        self.resize(share.id, to: bytes)
+        self.resize(share, to: bytes)
         return share
     }
 
-    private func resize(_ id: UInt64, to bytes: Int) {
-        guard let entry = self.entries[id], entry.bytes != bytes else { return }
-        self.entries[id]?.bytes = bytes
-        self.ledger.add(bytes - entry.bytes, to: entry.account)
-        if bytes < entry.bytes, self.waiters[entry.account] != nil { self.refusedAt = nil }
+    /// A share for memory that is no message, and that counts against no connection; see `keep`.
+    package func share(ofMemory bytes: Int, for kind: ResponseAccount.Kind) -> ResponseShare {
+        let share = self.share(0, in: ResponseAccount(kind, of: .init(connection: nil)).streaming)
+        self.entries[share.id]?.share = nil
+        self.setMemory(of: share.id, to: bytes)
+        return share
+    }
+
+    /// Has a response keep another share until it ends or is emptied: what it sorts, or shared events.
+    package func keep(_ kept: ResponseShare, for share: ResponseShare) {
+        self.entries[share.id]?.kept.append(kept)
+    }
+
+    package func resize(_ share: ResponseShare, to bytes: Int) {
+        guard let account = self.entries[share.id]?.account else { return }
+        self.setMemory(of: share.id, to: account.memory(for: bytes))
+    }
+
+    package func empty(_ share: ResponseShare) {
+        self.setMemory(of: share.id, to: 0)
+        self.entries[share.id]?.kept = []
+        self.update()
+    }
+
+    private func setMemory(of id: UInt64, to bytes: Int) {
+        guard let index = self.entries.index(forKey: id) else { return }
+        let entry = self.entries.values[index]
+        let pool = self.pool(entry.account.kind)
+        let counted = min(bytes, pool.responseBytesMax)
+        self.usedBytes += bytes - entry.bytes
+        pool.add(counted - entry.countedBytes, to: entry.account)
+        self.entries.values[index].bytes = bytes
+        self.entries.values[index].countedBytes = counted
     }
 
     private func remove(_ id: UInt64) {
-        self.resize(id, to: 0)
-        self.ledger.keptBytes -= self.entries.removeValue(forKey: id)?.keptBytes ?? 0
+        self.setMemory(of: id, to: 0)
+        let kind = self.entries.removeValue(forKey: id)?.account.kind
+        if kind == .largeRead || kind == .write { self.lastDeliveryAt = MonotonicClock.now() }
     }
 
     // Waiting.
@@ -104,79 +138,74 @@ package final class ResponseBudget {
     /// Calls `resume` with a share when a call that was not admitted has its turn, if it is still wanted.
     package func wait(
         for bytes: Int,
-        in account: Account,
+        in account: ResponseAccount,
         while isWanted: @escaping () -> Bool,
         then resume: @escaping (ResponseShare) -> Void
     ) {
-        if self.waiters[account] == nil {
-            // After a flood, those that have waited longest are the likeliest to be frozen.
-            self.turns.prepend(account)
-            self.refusedAt = nil
+        let waiter = ResponsePool.Waiter(isWanted: isWanted) { [unowned self] in
+            resume(self.share(bytes, in: account))
         }
-        self.waiters[account, default: []]
-            .append(Waiter(bytes: bytes, isWanted: isWanted, resume: resume))
+        self.pool(account.kind).enqueue(waiter, in: account)
         self.update()
     }
 
     /// Calls `resume` when a read whose client has taken its last chunk may build another of that size.
-    package func awaitNextChunk(_ share: ResponseShare, then resume: @escaping () -> Void) {
-        let (id, bytes) = (share.id, self.bytes(of: share))
-        self.resize(id, to: 0)
-        self.paused.append { [unowned self] in
-            self.resize(id, to: bytes)
-            resume()
-        }
+    ///
+    /// In a full pool it gives up its room once its turn is over, or when chunks have grown far beyond the
+    /// pool. A sorted read cannot, because only its end frees what it keeps.
+    package func awaitNextChunk(
+        _ share: ResponseShare,
+        at now: Int64,
+        then resume: @escaping () -> Void
+    ) {
         self.update()
+        guard let entry = self.entries[share.id], !entry.awaitsChunk else { return }
+        let (id, bytes, pool) = (share.id, entry.bytes, self.pool(entry.account.kind))
+        let turnEnd = entry.turnEnd ?? now + Self.turnTime
+        self.entries[id]?.turnEnd = turnEnd
+        let overdraftMax = now < turnEnd ? pool.responseBytesMax : 0
+        guard pool.room + overdraftMax <= 0, entry.kept.isEmpty else { return resume() }
+        let waiter = ResponsePool.Waiter(
+            isWanted: { [unowned self] in self.entries[id] != nil },
+            resume: { [unowned self] in
+                self.entries[id]?.turnEnd = nil
+                self.entries[id]?.awaitsChunk = false
+                self.setMemory(of: id, to: bytes)
+                resume()
+            }
+        )
+        self.entries[id]?.awaitsChunk = true
+        pool.enqueue(waiter, in: entry.account.streaming)
+        self.empty(share)
     }
 
     /// Takes back the released shares, and resumes the calls that now have room.
     package func update() {
         repeat {
-            for id in self.released.take() { self.remove(id) }
-            while self.ledger.hasRoomForChunk, let resume = self.paused.popFirst() { resume() }
-            self.resumeWaiters()
-        } while self.hasWaiters && !self.released.awaitNext()
+            // A share that is removed releases those that it keeps.
+            while case let ids = self.released.take(), !ids.isEmpty {
+                for id in ids { self.remove(id) }
+            }
+            for pool in self.pools { pool.resumeWaiters() }
+        } while self.pools.contains(where: \.hasWaiters) && !self.released.awaitNext()
     }
 
-    /// Gives the accounts one call each in turn, until none of them has room.
-    private func resumeWaiters() {
-        if let (room, otherRoom) = self.refusedAt, self.ledger.room <= room,
-            self.ledger.otherRoom <= otherRoom
-        {
-            return
-        }
-        var passed = 0
-        while passed < self.turns.count {
-            let account = self.turns.removeFirst()
-            let waiter = self.ledger.hasRoom(in: account) ? self.takeWaiter(in: account) : nil
-            if self.waiters[account] != nil { self.turns.append(account) }
-            passed = waiter == nil ? passed + 1 : 0
-            guard let waiter, waiter.isWanted() else { continue }
-            waiter.resume(self.makeShare(waiter.bytes, in: account))
-        }
-        self.refusedAt = (self.ledger.room, self.ledger.otherRoom)
-    }
+    // Progress.
 
-    private func takeWaiter(in account: Account) -> Waiter? {
-        let first = self.waiters[account]?.popFirst()
-        if self.waiters[account]?.isEmpty == true { self.waiters[account] = nil }
-        return first
-    }
-
-    // Making room.
-
-    /// Ends stalled reads, the longest stalled first, while responses contend for a short budget.
+    /// Ends stalled reads and watch streams, the longest stalled first, while their pool is short.
+    ///
+    /// A write's response cannot be asked for again, so it is never ended.
     package func endStalledReads(at now: Int64) {
-        self.dropUnwantedWaiters()
+        for pool in self.pools { pool.dropUnwantedWaiters() }
         self.update()
-        guard self.needsRoom else { return }
-        var stalled: [(since: Int64, share: ResponseShare)] = []
-        for entry in self.entries.values where entry.account.kind.isRead {
-            guard let share = entry.share, let since = share.stalledSince(at: now) else { continue }
-            stalled.append((since, share))
+        var stalled: [(since: Int64, share: ResponseShare, pool: ResponsePool)] = []
+        for entry in self.entries.values where entry.account.kind != .write && entry.bytes > 0 {
+            let pool = self.pool(entry.account.kind)
+            guard pool.isShort, let share = entry.share, let since = share.stalledSince(at: now)
+            else { continue }
+            stalled.append((since, share, pool))
         }
-        for (_, share) in stalled.sorted(by: { $0.since < $1.since }) {
-            guard self.needsRoom else { break }
+        for (_, share, pool) in stalled.sorted(by: { $0.since < $1.since }) where pool.isShort {
             share.end()
             self.endedCount += 1
             self.remove(share.id)
@@ -184,13 +213,13 @@ package final class ResponseBudget {
         }
     }
 
-    private var needsRoom: Bool { self.isContended && self.ledger.spareRoom <= 0 }
-
-    private func dropUnwantedWaiters() {
-        self.waiters = self.waiters.compactMapValues { waiters in
-            let wanted = waiters.filter { $0.isWanted() }
-            return wanted.isEmpty ? nil : CircularBuffer(wanted)
+    /// Whether a client has taken some of a response, other than a watch's, in the last `period`.
+    func isDelivering(within period: Int64, at now: Int64) -> Bool {
+        self.update()
+        if let last = self.lastDeliveryAt, now - last < period { return true }
+        return self.entries.values.contains { entry in
+            guard entry.account.kind != .watch, let share = entry.share else { return false }
+            return share.stalledSince(at: now, for: period) == nil
         }
-        self.turns = CircularBuffer(self.turns.filter { self.waiters[$0] != nil })
     }
 }

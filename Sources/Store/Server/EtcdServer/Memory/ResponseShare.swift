@@ -47,10 +47,10 @@ package final class ResponseShare: OutputObserver {
 
     // On the consensus thread.
 
-    /// When the client last made progress; nil unless it is stalled at `now`.
-    func stalledSince(at now: Int64) -> Int64? {
+    /// When the client last made progress; nil unless that was at least `time` ago.
+    func stalledSince(at now: Int64, for time: Int64 = ResponseShare.stallTime) -> Int64? {
         let since = self.waitingSince.load(ordering: .relaxed)
-        return since != 0 && now - since >= Self.stallTime ? since : nil
+        return since != 0 && now - since >= time ? since : nil
     }
 
     var isStalled: Bool { self.stalledSince(at: MonotonicClock.now()) != nil }

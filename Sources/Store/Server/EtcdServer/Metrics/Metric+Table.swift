@@ -450,10 +450,10 @@ extension Metric {
     /// etcd has none of these.
     private static let responses: [Metric] = [
         Metric(.gauge, "tern_response_budget_bytes", "The memory budget for unsent responses.") {
-            $0.budget.ledger.bytesMax
+            $0.budget.bytesMax
         },
         Metric(.gauge, "tern_response_budget_used_bytes", "The part of that budget in use.") {
-            $0.budget.ledger.usedBytes
+            $0.budget.usedBytes
         },
         Metric(.gauge, "tern_response_budget_waiting_calls", "Calls that wait for room.") {
             $0.budget.waitingCount
@@ -461,7 +461,7 @@ extension Metric {
         Metric(
             .counter,
             "tern_response_budget_ended_reads_total",
-            "Stalled reads that were ended to make room."
+            "Stalled reads and watch streams that were ended to make room."
         ) { $0.budget.endedCount },
     ]
 

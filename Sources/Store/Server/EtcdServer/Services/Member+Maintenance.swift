@@ -18,7 +18,18 @@ extension Member {
     }
 
     /// Rewrites the database without its gaps while reads and writes go on.
+    ///
+    /// A compaction finishes first, or the copy would keep the rows that it has yet to delete.
     func defragment(by caller: Caller, then done: @escaping (_ failure: GRPCError?) -> Void) {
+        guard self.core.keyspace.isCompacting else { return self.defragmentNow(by: caller, done) }
+        // The barrier checks the caller's rights, before any reader is given up for it.
+        self.ask(.commitBarrier, by: caller) { outcome in
+            if case .failed(let error) = outcome { return done(self.status(error)) }
+            self.finishCompaction { self.defragmentNow(by: caller, done) }
+        }
+    }
+
+    private func defragmentNow(by caller: Caller, _ done: @escaping (GRPCError?) -> Void) {
         let (before, began) = (self.database.sizeOnDisk, MonotonicClock.sinceBoot())
         self.ask(.commitBarrier, by: caller) { outcome in
             if case .failed(let error) = outcome { return done(self.status(error)) }

@@ -4,6 +4,7 @@ import EtcdAPI
 import GRPCTransport
 import MVCC
 import NIOCore
+import Platform
 import ReplicaCore
 
 /// Answers `KV.RangeStream`: a piece is made when the client has room for it, so that a range of any length
@@ -74,12 +75,12 @@ final class RangeStream: StreamHandler {
         guard self.stream.isWritable, var range = self.range.take() else { return }
         let start = range
         var limit = self.member.core.slice
-        limit.bytes = min(limit.bytes, self.member.budget.ledger.chunkBytesMax)
+        limit.bytes = min(limit.bytes, self.member.budget.chunkBytesMax)
         var piece = WireWriter()
         let isLast: Bool
         let rows: DeferredRows?
         do throws(EtcdError) {
-            guard !self.member.isEnding else { throw .stopped }
+            guard !self.member.core.isStopped else { throw .stopped }
             let core = self.member.core
             try core.rights(of: self.caller)?.read(self.asked.key, self.asked.rangeEnd)
             (isLast, rows) = try core.keyspace.deferringRows(of: &piece) {
@@ -90,8 +91,8 @@ final class RangeStream: StreamHandler {
             return self.stream.fail(self.member.status(error))
         }
         let response = ResponseBytes(ByteBuffer(bytes: piece.bytes), lacking: rows)
-        let isSmall = isLast && response.count <= ResponseLedger.smallBytesMax
-        let kind: ResponseLedger.Kind = isSmall ? .smallRead : .streamedList
+        let isSmall = isLast && response.count <= ResponseBudget.smallBytesMax
+        let kind: ResponseAccount.Kind = isSmall ? .smallRead : .largeRead
         guard self.findRoom(for: response.count, as: kind) else {
             return self.postpone(start, bytes: response.count, as: kind)
         }
@@ -102,10 +103,10 @@ final class RangeStream: StreamHandler {
         self.becameWritable()
     }
 
-    private func findRoom(for bytes: Int, as kind: ResponseLedger.Kind) -> Bool {
+    private func findRoom(for bytes: Int, as kind: ResponseAccount.Kind) -> Bool {
         if let share = self.share {
             self.member.budget.resize(share, to: bytes)
-        } else if bytes > ResponseLedger.uncountedBytesMax {
+        } else if bytes > ResponseBudget.uncountedBytesMax {
             let share = self.member.budget.admit(bytes, to: self.account(kind))
             guard let share else { return false }
             self.hold(share)
@@ -113,11 +114,11 @@ final class RangeStream: StreamHandler {
         return true
     }
 
-    private func account(_ kind: ResponseLedger.Kind) -> ResponseLedger.Account {
-        ResponseLedger.Account(kind, of: .init(of: self.stream.context))
+    private func account(_ kind: ResponseAccount.Kind) -> ResponseAccount {
+        ResponseAccount(kind, of: .init(of: self.stream.context), isStreaming: kind == .largeRead)
     }
 
-    private func postpone(_ range: StreamedRange, bytes: Int, as kind: ResponseLedger.Kind) {
+    private func postpone(_ range: StreamedRange, bytes: Int, as kind: ResponseAccount.Kind) {
         self.member.budget.wait(for: bytes, in: self.account(kind)) {
             !self.isClosed
         } then: { share in
@@ -149,7 +150,7 @@ final class RangeStream: StreamHandler {
         self.isDue = true
         let resume = { self.member.pacer.afterPoll(self.advance) }
         guard let share = self.share else { return resume() }
-        self.member.budget.awaitNextChunk(share, then: resume)
+        self.member.budget.awaitNextChunk(share, at: MonotonicClock.now(), then: resume)
     }
 
     func closed(_ error: GRPCError?) {

@@ -8,18 +8,29 @@ import ReplicaCore
 
 /// One stream of watches: requests go to the core, what the core tells goes out.
 ///
-/// While the client takes nothing, the core is told so and keeps no messages for the stream; its
-/// watchers read on from the store afterwards. If a compaction would delete their events first, the
-/// stream buffers events, as far as there is room, until its client has caught up.
+/// While the client takes nothing, or the budget has no room for its next message, the core keeps no
+/// messages for the stream; its watchers read on from the store afterwards.
 final class WatchStream: StreamHandler {
     private let member: Member
     private let stream: any StreamOutlet
     private let number: UInt64
     private var leaderBound: UInt64?
-    private var isBlocked = false
-    /// Made when a compaction first waits for the stream.
+    /// Counts what the port holds during a pause; made at the first one.
     private var share: ResponseShare?
-    private var isBuffering = false
+    /// Whether the port is full.
+    private var isPaused = false
+    /// An upper limit for the bytes that the port holds, beside the shared events of a pause.
+    private var unsentBytes = 0
+    private var turn = Turn.none
+
+    /// Its right to large messages while the budget has no room for them.
+    private enum Turn {
+        case none, awaited
+        /// The room is reserved until the message that waited has been sent.
+        case granted(reserved: ResponseShare?)
+    }
+
+    var isStalled: Bool { self.share?.isStalled == true }
 
     init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
@@ -49,36 +60,62 @@ final class WatchStream: StreamHandler {
         self.member.scheduleTurn()
     }
 
-    func send(_ message: ByteBuffer, _ events: SharedBytes?) {
+    func send(_ message: ByteBuffer, _ events: SharedBytes?, _ shared: inout SharedEvents) {
         if let events { self.stream.send(message, events) } else { self.stream.send(message) }
-        if self.isBuffering, let share = self.share {
-            let (budget, bytes) = (self.member.budget, message.readableBytes + (events?.count ?? 0))
-            budget.resize(share, to: budget.bytes(of: share) + bytes)
-            if self.hasRoom(in: share) { return }
+        let bytes = message.readableBytes + (events?.count ?? 0)
+        if self.isPaused || !self.stream.isWritable {
+            self.pause(holding: message, events, &shared)
+        } else {
+            self.unsentBytes = min(self.unsentBytes + bytes, ResponseBudget.smallBytesMax)
         }
-        if !self.isBlocked, !self.stream.isWritable { self.block(true) }
+        guard case .granted(.some) = self.turn else { return }
+        let isBehind = self.member.core.keyspace.hasWatchersBehind(on: self.number)
+        if bytes > ResponseBudget.smallBytesMax || !isBehind { self.turn = .granted(reserved: nil) }
     }
 
-    /// Called while a compaction waits for this blocked stream.
-    func hurry(isOverdue: Bool) {
-        let share = self.share ?? self.makeShare()
-        if self.hasRoom(in: share) {
-            self.isBuffering = true
-            self.block(false)
-        } else if isOverdue || share.isStalled {
-            self.member.core.blockStream(self.number, true, delaysCompaction: false)
-        }
+    private func pause(
+        holding message: ByteBuffer,
+        _ events: SharedBytes?,
+        _ shared: inout SharedEvents
+    ) {
+        let (budget, share) = (self.member.budget, self.share ?? self.makeShare())
+        self.unsentBytes += message.readableBytes
+        if let events { budget.keep(shared.share(of: events, in: budget), for: share) }
+        // The gateway holds the text of one event at a time.
+        let textBytes = self.stream.context.isJSON ? events?.blocks.lazy.map(\.count).max() : nil
+        budget.resize(share, to: self.unsentBytes + (textBytes ?? 0))
+        guard !self.isPaused else { return }
+        self.isPaused = true
+        self.updateBlocking()
+    }
+
+    private var account: ResponseAccount {
+        ResponseAccount(.watch, of: .init(of: self.stream.context), isStreaming: true)
     }
 
     private func makeShare() -> ResponseShare {
-        let share = self.member.budget.shareForWatch(of: .init(of: self.stream.context))
+        let share = self.member.budget.share(0, in: self.account)
         self.share = share
         self.stream.hold(share)
         return share
     }
 
-    private func hasRoom(in share: ResponseShare) -> Bool {
-        self.member.budget.ledger.hasRoom(forWatchOf: self.member.budget.bytes(of: share))
+    /// Called when the core has blocked the stream, because a message of this size has no room.
+    func awaitTurn(for bytes: Int) {
+        guard case .none = self.turn else { return }
+        self.turn = .awaited
+        self.member.budget.wait(for: bytes, in: self.account) {
+            self.member.watchStreams[self.number] != nil
+        } then: { reserved in
+            self.turn = .granted(reserved: reserved)
+            self.member.core.keyspace.exemptFromLimit(self.number, true)
+            self.updateBlocking()
+            let time = TimeAmount.nanoseconds(ResponseBudget.turnTime)
+            self.member.loop.assumeIsolated().scheduleTask(in: time) {
+                self.turn = .none
+                self.member.core.keyspace.exemptFromLimit(self.number, false)
+            }
+        }
     }
 
     /// Ends the stream because the member ends.
@@ -87,13 +124,14 @@ final class WatchStream: StreamHandler {
     }
 
     func becameWritable() {
-        self.isBuffering = false
-        if let share = self.share { self.member.budget.resize(share, to: 0) }
-        if self.isBlocked { self.block(false) }
+        guard self.isPaused, let share = self.share else { return }
+        (self.isPaused, self.unsentBytes) = (false, 0)
+        self.member.budget.empty(share)
+        self.updateBlocking()
     }
 
-    private func block(_ isBlocked: Bool) {
-        self.isBlocked = isBlocked
+    private func updateBlocking() {
+        let isBlocked = if case .awaited = self.turn { true } else { self.isPaused }
         self.member.core.blockStream(self.number, isBlocked, delaysCompaction: true)
         if !isBlocked { self.member.scheduleTurn() }
     }
@@ -105,5 +143,6 @@ final class WatchStream: StreamHandler {
         self.member.watchStreams.removeValue(forKey: self.number)
         self.member.unbindFromLeader(self.leaderBound)
         self.member.core.closeStream(self.number)
+        (self.turn, self.share) = (.none, nil)
     }
 }

@@ -8,19 +8,26 @@ import Testing
     private static let mebibyte = 1 << 20
 
     private final class Connection {
-        func account(_ kind: ResponseLedger.Kind = .largeRead) -> ResponseLedger.Account {
-            ResponseLedger.Account(kind, of: .init(connection: ObjectIdentifier(self)))
+        func account(
+            _ kind: ResponseAccount.Kind = .largeRead,
+            isStreaming: Bool = false
+        ) -> ResponseAccount {
+            ResponseAccount(
+                kind,
+                of: .init(connection: ObjectIdentifier(self)),
+                isStreaming: isStreaming
+            )
         }
     }
 
-    /// Runs `body` on the loop of a budget of 40 MiB.
+    /// Runs `body` on the loop of a budget of 80 MiB, which has 40 for large reads.
     private static func withBudget(
         _ body: @escaping @Sendable (ResponseBudget) throws -> Void
     ) async throws {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
         try await loop.submit {
             let budget = ResponseBudget(on: loop)
-            budget.follow(freeBytes: 120 * Self.mebibyte)
+            budget.follow(freeBytes: 240 * Self.mebibyte)
             try body(budget)
         }.get()
     }
@@ -30,7 +37,7 @@ import Testing
         budget.admit(Self.mebibyte, to: connection.account())
     }
 
-    /// Takes all room, with one response on each of 40 connections.
+    /// Takes all room for large reads, with one response on each of 40 connections.
     private static func fill(_ budget: ResponseBudget) -> ([ResponseShare], [Connection]) {
         let connections = (0..<40).map { _ in Connection() }
         return (connections.compactMap { Self.admit(budget, on: $0) }, connections)
@@ -51,28 +58,30 @@ import Testing
         }
     }
 
-    @Test func `small reads need no room, but one connection cannot pile them up`() async throws {
+    @Test(arguments: [ResponseAccount.Kind.smallRead, .write])
+    func `a small read or a write waits only for the unread responses of its own connection`(
+        kind: ResponseAccount.Kind
+    ) async throws {
         try await Self.withBudget { budget in
-            let (held, connection) = (Self.fill(budget), Connection())
-            #expect(Self.admit(budget, on: connection) == nil)
-            let small = (0..<1_000).compactMap { _ in
-                budget.admit(64 << 10, to: connection.account(.smallRead))
-            }
-            #expect(small.count == 4)
-            withExtendedLifetime(held) {}
+            let (held, connections) = (Self.fill(budget), (0..<1_000).map { _ in Connection() })
+            let shares = connections.compactMap { budget.admit(64 << 10, to: $0.account(kind)) }
+            #expect(shares.count == 1_000)
+            #expect(budget.admit(64 << 10, to: connections[0].account(kind)) == nil)
+            for share in shares { share.noteOutput(sentBytes: 0, hasUnsent: true) }
+            budget.endStalledReads(at: Self.afterStall)
+            #expect((budget.endedCount == 0) == (kind == .write))
+            withExtendedLifetime((held, shares)) {}
         }
     }
 
-    @Test
-    func
-        `waiting connections take turns, the newest first, and a read that is not wanted takes none`()
+    @Test func `waiting connections take turns in order, and a read that is not wanted takes none`()
         async throws
     {
         try await Self.withBudget { budget in
             var (shares, connections) = Self.fill(budget)
-            connections += [Connection(), Connection()]
+            connections += [Connection(), Connection(), Connection(), Connection()]
             var resumed: [String] = []
-            for (name, place) in [("gone", 40), ("a1", 40), ("a2", 40), ("b1", 41)] {
+            for (name, place) in [("gone", 40), ("a1", 41), ("a2", 41), ("b", 42), ("c", 43)] {
                 budget.wait(for: Self.mebibyte, in: connections[place].account()) {
                     name != "gone"
                 } then: { share in
@@ -80,38 +89,48 @@ import Testing
                     shares.append(share)
                 }
             }
-            #expect(resumed.isEmpty && budget.waitingCount == 4)
+            #expect(resumed.isEmpty && budget.waitingCount == 5)
             shares.removeFirst(2)
-            budget.update()
-            #expect(resumed == ["b1", "a1"])
+            #expect(Self.admit(budget, on: Connection()) == nil)
+            #expect(resumed == ["a1", "b"])
             shares.removeAll()
             budget.update()
-            #expect(resumed == ["b1", "a1", "a2"] && budget.ledger.usedBytes == Self.mebibyte)
+            #expect(resumed == ["a1", "b", "c", "a2"] && budget.usedBytes == 2 * Self.mebibyte)
         }
     }
 
-    @Test func `lists leave a quarter to other reads, and one that has begun goes first`()
+    @Test func `a list keeps its room for one turn, and then queues behind those that wait`()
         async throws
     {
         try await Self.withBudget { budget in
-            let connections = (0..<40).map { _ in Connection() }
-            var lists = connections.compactMap {
-                budget.admit(Self.mebibyte, to: $0.account(.list))
-            }
-            #expect(lists.count == 30)
-            #expect(Self.admit(budget, on: connections[0]) != nil)
-            budget.resize(lists[0], to: 2 * Self.mebibyte)
+            var (shares, connections) = Self.fill(budget)
+            connections.append(Connection())
             var resumed: [String] = []
-            budget.wait(for: Self.mebibyte, in: connections[39].account(.list)) {
+            budget.wait(for: Self.mebibyte, in: connections[40].account()) {
                 true
-            } then: { _ in
+            } then: { share in
                 resumed.append("new")
+                shares.append(share)
             }
-            budget.awaitNextChunk(lists[1]) { resumed.append("begun") }
-            #expect(resumed.isEmpty)
-            lists.removeLast()
+            let list = shares[0]
+            for now in [0, ResponseBudget.turnTime - 1, ResponseBudget.turnTime] {
+                budget.awaitNextChunk(list, at: now) { resumed.append("list") }
+            }
+            #expect(resumed == ["list", "list", "new"])
+            shares.removeLast()
             budget.update()
-            #expect(resumed == ["begun"])
+            #expect(resumed == ["list", "list", "new", "list"])
+            #expect(budget.usedBytes == 40 * Self.mebibyte)
+        }
+    }
+
+    @Test func `a list waits within its turn if chunks have outgrown the pool`() async throws {
+        try await Self.withBudget { budget in
+            let held = Self.fill(budget)
+            for share in held.0 { budget.resize(share, to: 2 * Self.mebibyte) }
+            budget.awaitNextChunk(held.0[0], at: 0) {}
+            #expect(budget.waitingCount == 1)
+            withExtendedLifetime(held) {}
         }
     }
 
@@ -119,26 +138,39 @@ import Testing
     {
         try await Self.withBudget { budget in
             let connection = Connection()
-            let account = connection.account(.streamedList)
-            var streams = (0..<40).compactMap { _ in budget.admit(Self.mebibyte, to: account) }
+            let account = connection.account(isStreaming: true)
+            var streams = (0..<50).compactMap { _ in budget.admit(Self.mebibyte, to: account) }
             for stream in streams { stream.noteOutput(sentBytes: 0, hasUnsent: true) }
-            #expect(streams.count == 30 && Self.admit(budget, on: connection) != nil)
+            #expect(streams.count == 40)
             budget.wait(for: Self.mebibyte, in: account) {
                 true
             } then: {
                 streams.append($0)
             }
             budget.endStalledReads(at: Self.afterStall)
-            #expect(streams.count == 31)
+            #expect(streams.count == 41)
         }
     }
 
-    @Test func `a response in JSON counts twice`() async throws {
+    @Test(arguments: [(false, 1), (true, 2)])
+    func `a response counts with the capacity of its buffer, and twice in JSON`(
+        isJSON: Bool,
+        mebibytes: Int
+    ) async throws {
         try await Self.withBudget { budget in
-            let client = ResponseLedger.Client(connection: nil, isJSON: true)
-            let share = budget.admit(Self.mebibyte, to: .init(.largeRead, of: client))
-            #expect(share != nil && budget.ledger.usedBytes == 2 * Self.mebibyte)
+            let client = ResponseAccount.Client(connection: nil, isJSON: isJSON)
+            let share = budget.admit(600_000, to: .init(.largeRead, of: client))
+            #expect(share != nil && budget.usedBytes == mebibytes * Self.mebibyte)
             withExtendedLifetime(share) {}
+        }
+    }
+
+    @Test func `the budget does not shrink by the memory of its own responses`() async throws {
+        try await Self.withBudget { budget in
+            let held = Self.fill(budget)
+            budget.follow(freeBytes: 200 * Self.mebibyte)
+            #expect(abs(budget.bytesMax - 80 * Self.mebibyte) <= 1)
+            withExtendedLifetime(held) {}
         }
     }
 
@@ -146,58 +178,61 @@ import Testing
         try await Self.withBudget { budget in
             var (shares, connections) = Self.fill(budget)
             for share in shares[..<20] { share.noteOutput(sentBytes: 0, hasUnsent: true) }
+            shares.removeLast()
             budget.endStalledReads(at: Self.afterStall)
             #expect(budget.endedCount == 0)
-            connections.append(Connection())
-            budget.wait(for: Self.mebibyte, in: connections[40].account()) {
-                true
-            } then: {
-                shares.append($0)
+            connections += [Connection(), Connection()]
+            for connection in connections[40...] {
+                budget.wait(for: Self.mebibyte, in: connection.account()) {
+                    true
+                } then: {
+                    shares.append($0)
+                }
             }
             budget.endStalledReads(at: MonotonicClock.now())
-            #expect(budget.endedCount == 0)
+            #expect(budget.endedCount == 0 && shares.count == 40)
             budget.endStalledReads(at: Self.afterStall)
-            #expect(budget.endedCount == 1 && shares.count == 41)
+            #expect(budget.endedCount == 2 && shares.count == 41)
         }
     }
 
-    @Test func `what long reads keep holds up neither their connection nor their next chunks`()
+    @Test func `one huge sort holds up no other read, and sorted lists never wait for a chunk`()
         async throws
     {
         try await Self.withBudget { budget in
             let connection = Connection()
-            let share = try #require(Self.admit(budget, on: connection))
-            budget.keep(25 * Self.mebibyte, for: share)
+            let list = try #require(Self.admit(budget, on: connection))
+            let sort = { budget.share(ofMemory: 100 * Self.mebibyte, for: .largeRead) }
+            budget.keep(sort(), for: list)
             #expect(Self.admit(budget, on: connection) != nil)
-            budget.keep(25 * Self.mebibyte, for: share)
+            let others = (0..<4).map { _ in sort() }
             #expect(Self.admit(budget, on: Connection()) == nil)
             var isResumed = false
-            budget.awaitNextChunk(share) { isResumed = true }
+            budget.awaitNextChunk(list, at: 0) { isResumed = true }
             #expect(isResumed)
+            withExtendedLifetime(others) {}
         }
     }
 
-    @Test func `a write waits only for the unread responses of its own connection`() async throws {
+    @Test func `stalled watches hold up no read, and are ended only when they fill their own pool`()
+        async throws
+    {
         try await Self.withBudget { budget in
-            let (held, frozen, other) = (Self.fill(budget), Connection(), Connection())
-            let large = try #require(budget.admit(100 * Self.mebibyte, to: frozen.account(.write)))
-            #expect(budget.admit(Self.mebibyte, to: frozen.account(.write)) == nil)
-            #expect(budget.admit(Self.mebibyte, to: other.account(.write)) != nil)
-            withExtendedLifetime((held, large)) {}
-        }
-    }
-
-    @Test func `watches are never ended, and leave half of the budget to reads`() async throws {
-        try await Self.withBudget { budget in
-            let watch = budget.shareForWatch(of: .init(connection: nil))
-            budget.resize(watch, to: 100 * Self.mebibyte)
-            watch.noteOutput(sentBytes: 0, hasUnsent: true)
+            let account = Connection().account(.watch, isStreaming: true)
+            func stall() -> ResponseShare {
+                let share = budget.share(64, in: account)
+                budget.keep(budget.share(ofMemory: Self.mebibyte, for: .watch), for: share)
+                share.noteOutput(sentBytes: 0, hasUnsent: true)
+                return share
+            }
+            var watches = (0..<19).map { _ in stall() }
             let held = Self.fill(budget)
-            #expect(held.0.count == 20)
-            budget.resize(held.0[0], to: 2 * Self.mebibyte)
             budget.endStalledReads(at: Self.afterStall)
-            #expect(budget.endedCount == 0)
-            withExtendedLifetime((watch, held)) {}
+            #expect(held.0.count == 40 && budget.endedCount == 0)
+            watches += [stall(), stall()]
+            budget.endStalledReads(at: Self.afterStall)
+            #expect(budget.endedCount == 2)
+            withExtendedLifetime((watches, held)) {}
         }
     }
 }

@@ -89,7 +89,9 @@ final class GatewayOutput {
         }
     }
 
-    private func item(fields: ByteBuffer) -> Item { .part(.fields(fields, self.schema)) }
+    private func item(fields: ByteBuffer) -> Item {
+        .part(.fields(self.isWritable ? fields : fields.detached, self.schema))
+    }
 
     /// Goes on after a wait.
     func resume() {

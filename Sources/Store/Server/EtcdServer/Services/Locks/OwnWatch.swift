@@ -31,6 +31,8 @@ final class OwnWatch: StreamOutlet {
 
     /// Nothing is told afterwards.
     func cancel() {
+        // Its reader outlives it, and would keep its part of the budget.
+        self.stream?.becameWritable()
         self.stream?.closed(nil)
         self.stream = nil
         self.told = nil
