@@ -28,8 +28,32 @@ extension Member: PeerTransportDelegate {
         if self.founding != nil, self.holds(message) { return }
         self.beginTurn()
         if message.type == .app { self.counts.appendsReceived &+= 1 }
+        self.commitNotices.noteReceived(message)
         self.core.receive(message)
         self.scheduleTurn()
+    }
+
+    /// Sends the messages of this turn.
+    func sendMessages() {
+        if !self.core.isLeader, !self.hasClients(), !self.core.hasPendingRequests {
+            CommitNotices.waive(in: &self.effects.messages)
+        }
+        self.commitNotices.hold(from: &self.effects.messages, at: self.now)
+        // A removed member is disconnected in this turn.
+        if self.effects.membershipChanged { self.effects.messages += self.commitNotices.release() }
+        self.send(self.effects.messages)
+        guard self.commitNotices.isHolding, !self.hasNoticeTimer else { return }
+        self.hasNoticeTimer = true
+        self.loop.assumeIsolated().scheduleTask(in: .nanoseconds(CommitNotices.holdMax)) {
+            self.hasNoticeTimer = false
+            self.send(self.commitNotices.release())
+        }
+    }
+
+    private func send(_ messages: [Message]) {
+        guard !messages.isEmpty else { return }
+        self.transport?.send(messages)
+        self.counts.noteSent(messages)
     }
 
     func unreachable(_ id: UInt64) {

@@ -28,11 +28,9 @@ extension Member {
         // The batch must be closed before anything else can reach the core.
         if let number = self.effects.commit { self.commit(number) }
         if let batch = self.effects.disk { self.write(batch) }
+        self.awaitLogBatch()
         if let batch = self.effects.housekeeping { self.clean(batch) }
-        if !self.effects.messages.isEmpty {
-            self.transport?.send(self.effects.messages)
-            self.counts.noteSent(self.effects.messages)
-        }
+        self.sendMessages()
         // Events are short and due; answers may be long, and whoever is handed over first leaves first.
         self.tellWatchers()
         // A received snapshot stands for events that they would never hear of.
@@ -219,53 +217,6 @@ extension Member {
         }
     }
 
-    // The log.
-
-    private func write(_ batch: DiskBatch) {
-        self.perform(batch.steps, on: self.logThread) { took in
-            self.count(batch.steps, took)
-            self.core.diskDone(batch.number)
-            self.scheduleTurn()
-        }
-    }
-
-    private func count(_ steps: [DiskStep], _ took: Int64) {
-        var isSynced = false
-        for step in steps {
-            if case .write(_, _, let bytes) = step { self.counts.logBytes += bytes.count }
-            if case .sync = step { isSynced = true }
-        }
-        guard isSynced else { return }
-        self.counts.logSyncs.add(took)
-        self.groupCommit.noteSync(took: took)
-    }
-
-    private func clean(_ batch: DiskBatch) {
-        self.forgetReceived(batch.steps)
-        self.perform(batch.steps, on: self.fileThread) { _ in
-            self.core.housekeepingDone(batch.number)
-            self.scheduleTurn()
-        }
-    }
-
-    /// Has steps performed; `done` is told how many nanoseconds they took on their thread.
-    private func perform(
-        _ steps: [DiskStep],
-        on thread: WorkThread,
-        then done: @escaping (Int64) -> Void
-    ) {
-        let bound = NIOLoopBound(done, eventLoop: self.loop)
-        let loop = self.loop
-        let logger = self.logger
-        let disk = self.disk
-        thread.run {
-            let began = MonotonicClock.now()
-            DiskWork.perform(steps, disk, logger)
-            let took = MonotonicClock.now() - began
-            loop.execute { bound.value(took) }
-        }
-    }
-
     private func stop(because reason: StopReason) {
         if reason == .removed {
             self.logger.warn(
@@ -278,34 +229,5 @@ extension Member {
             )
         }
         self.finish(reason.sentence.map { ProgramError($0) })
-    }
-}
-
-/// Steps on the disk, performed on a thread of their own.
-enum DiskWork {
-    /// Performs steps in order; waits where there is no room, and ends the process where a step
-    /// failed: after a failed sync nobody can say what is durable.
-    static func perform(_ steps: [DiskStep], _ disk: FileDisk, _ logger: Logger) {
-        var next = 0
-        var isTold = false
-        while true {
-            do throws(DiskError) {
-                try disk.perform(steps, from: &next)
-                break
-            } catch {
-                guard error.isOutOfSpace else {
-                    Program.die(logger, "cannot write the WAL", error.description)
-                }
-                if !isTold {
-                    logger.error(
-                        "WAL writes are waiting for disk space",
-                        .text("error", error.description)
-                    )
-                }
-                isTold = true
-                Pause.milliseconds(500)
-            }
-        }
-        if isTold { logger.info("WAL writes resumed") }
     }
 }

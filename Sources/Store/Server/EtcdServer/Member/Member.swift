@@ -41,6 +41,13 @@ final class Member {
     var isTurnScheduled = false
     var groupCommit = GroupCommit()
     var hasGroupTimer = false
+    /// The WAL batch in flight.
+    var logBatch: DiskBatch?
+    let logCompletion = LogCompletion()
+    var commitNotices = CommitNotices()
+    var hasNoticeTimer = false
+    /// Whether any client is connected.
+    var hasClients: () -> Bool = { true }
     /// Shares the loop among everything that produces output in steps.
     let pacer: LoopPacer
     /// Answers that come in pieces, by their tokens.
@@ -199,6 +206,8 @@ final class Member {
     /// Counts the ticks since the last time; the clock goes on while the machine sleeps, so a long
     /// pause arrives as many ticks at once.
     func countTicks() {
+        // First, or the ticks would count towards a stall of a batch that has finished.
+        self.collectLogBatch()
         self.now = MonotonicClock.sinceBoot()
         let count = (self.now - self.lastTickAt) / self.tickNanoseconds
         guard count > 0 else { return }

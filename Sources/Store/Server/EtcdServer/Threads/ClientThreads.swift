@@ -2,6 +2,7 @@ import GRPCTransport
 import NIOCore
 import NIOPosix
 import Platform
+import Synchronization
 
 /// The event loops that serve the clients' connections, each with its own `ClientService`.
 ///
@@ -21,6 +22,7 @@ final class ClientThreads: Sendable {
     /// One of each for each client thread.
     private let pacers: [NIOLoopBound<LoopPacer>]
     private let links: NIOLoopBoundBox<[MemberLink]>
+    private let connectionCount = Atomic(0)
 
     /// On two processors, waking another thread costs a request more than that thread saves.
     static var defaultCount: Int {
@@ -50,12 +52,17 @@ final class ClientThreads: Sendable {
         guard let service = self.services.first(where: \.eventLoop.inEventLoop)?.value else {
             throw ChannelError.ioOnClosedChannel
         }
+        self.connectionCount.add(1, ordering: .relaxed)
+        channel.closeFuture.whenComplete { _ in
+            self.connectionCount.subtract(1, ordering: .relaxed)
+        }
         try service.accept(channel, isForHTTP: isForHTTP)
     }
 
     // On the consensus thread.
 
     func start(for member: Member) {
+        member.hasClients = { self.connectionCount.load(ordering: .relaxed) > 0 }
         if self.pacers.isEmpty { self.services[0].value = ClientService(member) }
         for (pacer, service) in zip(self.pacers, self.services) {
             let (link, configuration) = (
