@@ -70,6 +70,10 @@ import Testing
                 exits 0 $fault
                 exits 0 heal --all
             done
+            # A duplicate of one test packet does not stand for another that was lost.
+            exits 0 slow n1 n3 200ms --reorder --duplicate
+            exits 0 lossy n1 n3 5%
+            exits 0 heal --all
             # Of the links of n1, only the one to the other zone still passes the relay.
             [ "$(filters member1 ingress) $(filters hub egress)" = '1 0' ]
             """#

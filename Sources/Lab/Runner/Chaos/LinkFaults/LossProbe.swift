@@ -35,7 +35,7 @@ struct LossProbe {
         }
     }
 
-    /// Returns the number that arrived.
+    /// Returns the number that arrived; each is numbered, because a reordering may duplicate it.
     private static func send(
         _ count: Int,
         _ source: Place,
@@ -46,9 +46,10 @@ struct LossProbe {
         defer { close(sender) }
         let (receiver, address) = try self.open(Int32(SOCK_DGRAM.rawValue), at: target)
         defer { close(receiver) }
-        var (received, byte) = (0, UInt8(0))
+        var received: Set<UInt32> = []
         func drain() {
-            while recv(receiver, &byte, 1, Int32(MSG_DONTWAIT)) > 0 { received += 1 }
+            var number: UInt32 = 0
+            while recv(receiver, &number, 4, Int32(MSG_DONTWAIT)) == 4 { received.insert(number) }
         }
         // The relay delivers in bursts, which must fit into its ring and into this buffer.
         let isRelayed = transit > .zero
@@ -56,15 +57,16 @@ struct LossProbe {
         setsockopt(receiver, SOL_SOCKET, SO_RCVBUF, &bufferBytes, 4)
         for index in 0..<count {
             if isRelayed, index.isMultiple(of: 32) { usleep(1_000) }
-            guard address.withAddress({ sendto(sender, "x", 1, 0, $0, $1) }) == 1 else {
+            let number = [UInt32(index)]
+            guard address.withAddress({ sendto(sender, number, 4, 0, $0, $1) }) == 4 else {
                 throw PlatformError("sending a datagram to", "\(address)")
             }
             drain()
         }
         var events = pollfd(fd: receiver, events: Int16(POLLIN), revents: 0)
         let wait = isRelayed ? Int32(clamping: transit.nanoseconds / 1_000_000 + 100) : 20
-        while received < count, poll(&events, 1, wait) > 0 { drain() }
-        return received
+        while received.count < count, poll(&events, 1, wait) > 0 { drain() }
+        return received.count
     }
 
     /// A socket of a type that is bound to a free port, and its address.

@@ -310,11 +310,11 @@ package actor PacketFaultDriver: LinkDriver {
                 )
             }
             let seen = "\(lost) of \(probe.count) test packets were lost"
-            if lost < expected.lowerBound { return result(false, seen) }
             if phase == .during, await self.droppedPackets(on: link, by: fault) == nil {
                 return result(false, "\(seen), but the fault has no rules")
             }
-            if lost <= expected.upperBound { return result(true, seen) }
+            if expected.contains(lost) { return result(true, seen) }
+            // Another fault may hold or drop packets, and its duplicates replace lost ones.
             if let other = await self.injector.linkFault(on: link, besides: fault.id) {
                 return ProbeResult(
                     phase: phase,
@@ -324,7 +324,9 @@ package actor PacketFaultDriver: LinkDriver {
                 )
             }
             // The rules of a fault that was just healed may still be there.
-            guard ContinuousClock.now < deadline else { return result(false, seen) }
+            guard lost > expected.upperBound, ContinuousClock.now < deadline else {
+                return result(false, seen)
+            }
             try? await Task.sleep(for: .milliseconds(50))
         }
     }
