@@ -116,7 +116,7 @@ import Testing
         let holds = steps.filter { $0.fault.crashPoint == .anyFunction }
         let cuts = steps.filter { $0.fault.kind == .isolate }
         #expect(holds.count > 100 && steps.count == 2 * holds.count)
-        #expect(zip(holds, cuts).allSatisfy { $0.at < $1.at && $1.end ?? .max < $0.end ?? 0 })
+        #expect(zip(holds, cuts).allSatisfy { $0.at == $1.at && $1.end ?? .max < $0.end ?? 0 })
         #expect(holds.allSatisfy { $0.fault.threadDelay?.latency == $0.duration })
         let members = holds.flatMap(\.fault.namedMembers)
         #expect(members == cuts.flatMap(\.fault.namedMembers) && Set(members).count == 5)

@@ -29,6 +29,24 @@ import Testing
         }
     }
 
+    @Test(arguments: [("n1", true), ("n2", false)])
+    func `a fault at the time of a delay on its member waits for the hold`(
+        member: String,
+        waits: Bool
+    ) throws {
+        let steps = try ["delay n1 1s --at call:*", "isolate \(member)"].map {
+            ScheduledFault(at: 10, fault: try Fault(parsing: $0), duration: 5, isOptional: true)
+        }
+        let queue = FaultQueue(FaultSchedule(steps))
+        steps.indices.forEach(queue.enter)
+        #expect(queue.isClear(0) && queue.isClear(1) != waits)
+        queue.note(
+            FaultRecord(id: 1, fault: steps[0].fault, resolved: ["n1"], requestedStart: 0),
+            of: 0
+        )
+        #expect(queue.isClear(1))
+    }
+
     private func queue(of faults: String...) throws -> FaultQueue {
         let steps = try faults.enumerated().map { index, text in
             let fault = try Fault(parsing: text)

@@ -36,23 +36,22 @@ extension NemesisDrawing {
 
     /// A thread is held for longer than the isolation of its member that follows.
     ///
-    /// Both steps name the member, because a hold may depose a leader. The members take turns,
+    /// Both steps have one time, so that a run starts the isolation when it has seen the hold.
+    /// They name the member, because a hold may depose a leader. The members take turns,
     /// since the next leader is not known in advance.
     private func holds(
         at point: CrashPoint,
         failover: Int64,
         until last: Int64
     ) -> [ScheduledFault] {
-        // The lab usually needs this long to find a function and hold its thread.
-        let lead = 700 * Self.millisecond
-        let hold = lead + 3 * failover
+        let hold = failover * 7 / 2 / Self.millisecond * Self.millisecond
         let members = self.roster.members.map(Target.member)
         let times = stride(from: failover, through: last - hold, by: Int(hold + failover))
         return times.enumerated().flatMap { turn, time in
             let member = members[turn % members.count]
             return [
                 Self.optional(.delay(member, by: hold, at: point), at: time, for: hold),
-                Self.optional(.isolate(member), at: time + lead, for: 2 * failover),
+                Self.optional(.isolate(member), at: time, for: 2 * failover),
             ]
         }
     }

@@ -9,6 +9,8 @@ package final class FaultQueue: Sendable {
     private struct Entry {
         let index: Int
         var fault: Fault
+        /// Whether the probes of its effect have ended.
+        var isProbed = false
     }
 
     private let steps: [ScheduledFault]
@@ -40,11 +42,12 @@ package final class FaultQueue: Sendable {
     }
 
     /// Notes the members that a fault has hit, so that it holds up no fault on others.
-    func note(_ record: FaultRecord, of index: Int) {
+    package func note(_ record: FaultRecord, of index: Int) {
         guard record.fault.link == nil else { return }
         self.entries.withLock { entries in
             guard let position = entries.firstIndex(where: { $0.index == index }) else { return }
             entries[position].fault = record.fault.aimed(at: record.resolved.map(Target.member))
+            entries[position].isProbed = true
         }
     }
 
@@ -112,6 +115,12 @@ package final class FaultQueue: Sendable {
         }
         let (one, other) = (self.steps[first.index], self.steps[second.index])
         let mayOverlap = one.mayOvertake && other.mayOvertake
+        // The time that the lab needs to find a function and hold a thread is not known in advance.
+        if mayOverlap, one.fault.has(.actsOnlyAtPoint), !first.isProbed, one.at == other.at,
+            one.fault.targets == other.fault.targets
+        {
+            return true
+        }
         // A link fault with a condition cannot wait for one with a time, and their rules combine.
         // Two with conditions stay apart, or one event would start them all.
         if mayOverlap, one.fault.link != nil, other.fault.link != nil,
