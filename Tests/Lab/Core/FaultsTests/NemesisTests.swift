@@ -116,6 +116,18 @@ import Testing
         #expect(steps.allSatisfy { !$0.isOptional })
     }
 
+    @Test(arguments: [FaultKind.reset, .slowDisk, .delay], [false, true])
+    func `a drawn fault that may find nothing to act on is optional`(
+        kind: FaultKind,
+        isSequence: Bool
+    ) {
+        var nemesis = Nemesis(choices: [Nemesis.Choice(kind, weight: 1)])
+        if isSequence { (nemesis.gap, nemesis.stepsMax) = (Self.second, 3) }
+        nemesis.avoidsLeader = true
+        let steps = nemesis.schedule(members: Self.members, length: 60 * Self.second, seed: 1).steps
+        #expect(!steps.isEmpty && steps.allSatisfy(\.isOptional))
+    }
+
     @Test func `a fault that would outlast all time ends with it`() {
         let fault = ScheduledFault(at: Int64.max - 5, fault: .ring, duration: 9)
         #expect(fault.end == Int64.max)

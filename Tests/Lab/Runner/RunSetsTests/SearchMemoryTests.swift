@@ -17,6 +17,16 @@ import Timelines
         #expect(SearchMemory.showsFailover(11..<20, among: faults + [later]) == shows)
     }
 
+    @Test(arguments: [
+        ("kill a1", true), ("power-loss a1", true), ("failed-sync a1", false), ("remove a1", false),
+    ])
+    func `log lines are not learnt under disk errors or changes of members`(
+        text: String,
+        teaches: Bool
+    ) throws {
+        #expect(SearchMemory.teachesLogLines(try Fault(parsing: text)) == teaches)
+    }
+
     @Test func `a system lacks digests until a run has one above position 0`() {
         var memory = SearchMemory()
         #expect(!memory.hasDigests)

@@ -1,3 +1,10 @@
+extension Fault {
+    /// Whether it acts only on connections or file calls, of which a correct system may have none.
+    var needsTraffic: Bool {
+        self.link != nil && self.isInstant || self.disk != nil && !self.keepsDown
+    }
+}
+
 extension FaultRecord {
     /// Whether it was seen to act, and at the moment that its step asked for.
     ///
@@ -43,10 +50,8 @@ extension FaultRecord {
         if self.fault.has(.maintenance) {
             return self.probes.contains { !$0.passed && $0.mark == .prevented }
         }
-        let awaitsActivity =
-            self.fault.link != nil && self.fault.isInstant || self.missedItsPoint
-            || self.fault.disk != nil && !self.fault.keepsDown
-        return awaitsActivity && self.probes.allSatisfy { $0.passed || $0.phase == .during }
+        let lackedActivity = self.fault.needsTraffic || self.missedItsPoint
+        return lackedActivity && self.probes.allSatisfy { $0.passed || $0.phase == .during }
             && self.wasIdle
     }
 

@@ -70,7 +70,9 @@ struct NemesisDrawing {
 
     private var isComplete: Bool { self.drawn.count >= self.nemesis.stepsMax ?? .max }
 
-    /// Steps that follow each other; none is optional, since each waits for a healthy cluster.
+    /// Steps that follow each other.
+    ///
+    /// Each waits for a healthy cluster, so only those are optional that may find nothing to act on.
     private mutating func sequence(gap: Int64) -> [ScheduledFault] {
         var steps: [ScheduledFault] = []
         for _ in 0..<Self.sequenceDrawsMax where !self.isComplete {
@@ -86,7 +88,9 @@ struct NemesisDrawing {
                 steps[index].duration = ScheduledFault.leaseTimeMin
                 steps[index].outlastsLease = true
             }
-            (steps[index].at, steps[index].isOptional) = (time, false)
+            (steps[index].at, steps[index].isOptional) = (
+                time, step.fault.mayFindNothing
+            )
             time += (steps[index].duration ?? 0) + gap
         }
         return steps
@@ -184,7 +188,7 @@ struct NemesisDrawing {
         var step = ScheduledFault(
             at: now,
             fault: fault,
-            isOptional: fault.needsLeader || self.mayBeLate || self.isDense
+            isOptional: fault.needsLeader || fault.mayFindNothing || self.mayBeLate || self.isDense
                 || self.nemesis.stepsMax != nil
         )
         step.isDuringFaults = choice.isDuringFaults
@@ -322,6 +326,9 @@ struct NemesisDrawing {
 
 extension Fault {
     static let cutOfClients = Fault.cut(.all, .clients, oneWay: false)
+
+    /// Whether a healthy cluster may give it nothing to act on.
+    fileprivate var mayFindNothing: Bool { self.needsTraffic || self.crashPoint != nil }
 
     package var endsProcesses: Bool {
         self.rules.mayEndProcesses || self.process != nil && !self.has(.freezes)

@@ -41,7 +41,8 @@ package struct SearchMemory: Sendable {
             || course.faults.contains { $0.fault.crashPoint == .anyFunction && $0.tookEffect }
         let phases = course.history.events(of: RunPhase.self)
         guard let start = phases.first(where: { $0.event == .load })?.time,
-            let end = phases.first(where: { $0.event == .recovery })?.time, start < end
+            let end = phases.first(where: { $0.event == .recovery })?.time, start < end,
+            course.faults.allSatisfy({ Self.teachesLogLines($0.fault) })
         else { return }
         let aftermath = 2 * (self.failover ?? 1_000_000_000)
         // A fault of the whole network lasts for most of its run.
@@ -53,6 +54,12 @@ package struct SearchMemory: Sendable {
                 $0.requestedStart...max($0.requestedStart, $0.end ?? end) + aftermath
             }
         )
+    }
+
+    /// False if it causes lines of its own, such as the trace of a disk error, for which later runs would wait in vain.
+    package static func teachesLogLines(_ fault: Fault) -> Bool {
+        !fault.kind.changesCluster && !fault.kind.damagesDisk
+            && (fault.disk == nil || fault.keepsDown)
     }
 
     /// Whether a time without a leader met one fault on the leader, and no other.

@@ -62,6 +62,8 @@ extension SwarmDrawing {
         var experiment = original
         experiment.duration = Self.length(ofDenseRunWith: failover)
         self.schedule(&experiment, by: nemesis, for: members, of: cluster)
+        // The faults may leave no moment with a leader, and a verdict needs requests that succeeded.
+        experiment.duration += Int64(60_000 / max(30, experiment.rate)) * Self.millisecond
         return experiment
     }
 

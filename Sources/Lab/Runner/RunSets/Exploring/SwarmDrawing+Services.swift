@@ -43,6 +43,10 @@ extension SwarmDrawing {
             experiment.expectations.isolation == nil
         {
             experiment.rate = 3
+            // Every request of a rare action could meet a fault.
+            experiment.workload.weights = experiment.workload.resolvedWeights.map {
+                .init($0.action, min(1, $0.weight))
+            }
         }
         return experiment
     }
