@@ -20,6 +20,8 @@ package struct NoteEvent: RunEvent {
     package var text: String
     /// The step of the schedule that the run skipped, if that is the subject.
     package var skipped: String?
+    /// Nil in older histories.
+    package var skipReason: SkipReason?
     /// The number of the fault that missed its condition, if that is the subject.
     package var lateFault: Int?
 
@@ -35,11 +37,13 @@ package struct NoteEvent: RunEvent {
             skipped: event["skipped"],
             lateFault: event["lateFault"].flatMap { Int($0) }
         )
+        self.skipReason = event["reason"].flatMap(SkipReason.init)
     }
 
     package var fields: [LabEvent.Field] {
         .present([
-            "text": self.text, "skipped": self.skipped, "lateFault": self.lateFault,
+            "text": self.text, "skipped": self.skipped, "reason": self.skipReason?.rawValue,
+            "lateFault": self.lateFault,
         ])
     }
 }

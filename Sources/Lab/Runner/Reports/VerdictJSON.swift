@@ -83,6 +83,8 @@ enum VerdictJSON {
 
     private static func run(_ report: RunReport) -> JSONText {
         let details = report.details
+        let system: [(String, JSONText)] =
+            report.history[.system] == nil ? [] : [("isSystem", .boolean(true))]
         return .object(
             [
                 ("id", .string(details.id)),
@@ -104,7 +106,7 @@ enum VerdictJSON {
                 ("seed", .string(String(details.seed))),
                 ("startedAt", .string(details.startedAt)),
                 ("duration", .integer(report.duration)),
-            ] + Self.settings(report)
+            ] + Self.settings(report) + system
         )
     }
 

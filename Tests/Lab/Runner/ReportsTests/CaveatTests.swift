@@ -12,10 +12,8 @@ import Verdicts
         set.runs[0].caveats = [.uncheckedIsolation]
         set.caveats = [.uncheckedFailover]
         if isSearch { set.findings = [] }
-        for text in [try set.report.text(as: form), set.report.sentence] {
-            #expect(
-                text.contains("In 1 run: The promised isolation") && text.contains("failoverTime")
-            )
-        }
+        let (text, sentence) = (try set.report.text(as: form), set.report.sentence)
+        #expect([text, sentence].allSatisfy { $0.contains("In 1 run: The promised isolation") })
+        #expect(text.contains("failoverTime") && sentence.contains("failoverTime") != isSearch)
     }
 }

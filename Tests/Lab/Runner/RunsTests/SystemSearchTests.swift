@@ -2,6 +2,7 @@ import ClusterModel
 import Clusters
 import Experiments
 import Faults
+import Platform
 import RunSets
 import TestSupport
 import Testing
@@ -57,6 +58,24 @@ import Verdicts
         let counts = try self.draws(promises: "failoverTime: 3s", service: "role: [cat]", seeds: 60)
             .map(\.steps.count)
         #expect(counts.count { $0 >= 12 } >= 40 && counts.contains { $0 <= 3 }, "\(counts)")
+    }
+
+    @Test func `a dense draw ends with time for a recovery and for 60 requests`() throws {
+        let draws = try self.draws(promises: "failoverTime: 3s").filter { $0.steps.count > 3 }
+        let rests = draws.map { Double($0.duration - FaultSchedule($0.steps).end) / 1e9 - 2 }
+        #expect(!draws.isEmpty && zip(draws, rests).allSatisfy { $0.rate * $1 >= 60 }, "\(rests)")
+    }
+
+    @Test func `a search names the kinds that need a request, and its file from the root`() throws {
+        let shell = try Shell()
+        try shell.write(self.file(promises: "", service: ""), to: "system.yaml")
+        let path = shell.path("system.yaml")
+        let up = String(repeating: "../", count: try Files.workingDirectory().count { $0 == "/" })
+        var space = try SearchSpace(cluster: up + path.dropFirst(), store: nil)
+        #expect(space.command(adding: []) == "tern explore --cluster \(path)")
+        #expect(space.unrequestedKinds.contains { $0.damagesDisk })
+        space.damagesDisks = true
+        #expect(space.unrequestedKinds.allSatisfy { $0 == .clock })
     }
 
     @Test func `without power losses, no draw kills several members`() throws {

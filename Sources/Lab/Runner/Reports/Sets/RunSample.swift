@@ -120,6 +120,8 @@ package struct RunSample: Sendable, Codable {
     package var experiment = ""
     package var cluster = ""
     package var store = ""
+    /// True if `store` is the name of a system.
+    package var isSystem: Bool?
     /// The version of the lab.
     package var lab: String?
     package var flags: [String: String] = [:]
@@ -190,6 +192,7 @@ package struct RunSample: Sendable, Codable {
         self.experiment = file.run.experiment
         self.cluster = file.run.cluster
         self.store = file.run.store
+        self.isSystem = file.run.isSystem
         self.lab = file.run.lab
         self.flags = file.run.flags
         self.electionBound = file.run.electionBound
@@ -245,6 +248,7 @@ private struct VerdictFile: Decodable {
         var experiment: String
         var cluster: String
         var store: String
+        var isSystem: Bool?
         var lab: String
         var flags: [String: String]
         var electionBound: ElectionBound?

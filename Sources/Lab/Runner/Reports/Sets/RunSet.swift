@@ -1,6 +1,7 @@
 import Faults
 import Foundation
 package import Histories
+package import LabEvents
 package import Verdicts
 
 /// Several runs that are reported together.
@@ -30,6 +31,13 @@ package struct RunSet: Sendable, Codable {
     package var faultCounts: [String: Int]?
     /// The kinds of fault that the clusters of a search support; nil for other sets and older files.
     package var faultKinds: [String]?
+    /// The kinds that the user left out, and those that the search draws only on request.
+    package var excludedKinds: [String]?
+    package var unrequestedKinds: [String]?
+    /// The number of steps that a search skipped, by their `SkipReason`.
+    package var skipCounts: [String: Int]?
+    /// Whether all runs of a search use a cluster file that the user named.
+    package var hasClusterFile: Bool?
     /// Nil for other sets, merged searches and older files.
     package var search: SearchRecord?
     /// The numbers of the shards that a merged search lacks, and of those that did not run all their seeds.
@@ -72,6 +80,12 @@ package struct RunSet: Sendable, Codable {
         self.faultCounts = counts
     }
 
+    package mutating func count(skipped reasons: [SkipReason]) {
+        self.skipCounts = reasons.reduce(into: self.skipCounts ?? [:]) {
+            $0[$1.rawValue, default: 0] += 1
+        }
+    }
+
     /// Whether it has the files of at least this many inconclusive runs; it looks no further than that.
     package func keepsInconclusiveRuns(_ count: Int) -> Bool {
         var missing = count
@@ -108,8 +122,9 @@ package struct RunSet: Sendable, Codable {
     private var isValidSearch: Bool {
         guard let search = self.search else { return true }
         let findings = self.findings ?? []
-        let counts =
-            findings.flatMap { [$0.replays, $0.reproduced] } + (self.faultCounts ?? [:]).values
+        var counts = findings.flatMap { [$0.replays, $0.reproduced] }
+        counts += (self.faultCounts ?? [:]).values
+        counts += (self.skipCounts ?? [:]).values
         let folders = findings.map(\.directory) + self.runs.compactMap(\.directory)
         return search.isValid && counts.allSatisfy { (0..<1 << 32).contains($0) }
             && !folders.contains { $0.split(separator: "/").contains("..") }

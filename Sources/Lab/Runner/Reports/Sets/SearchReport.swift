@@ -1,6 +1,8 @@
 import Documents
 import Histories
+import LabEvents
 import TerminalText
+import Verdicts
 
 /// The report of `tern explore`.
 struct SearchReport: SetResult {
@@ -89,9 +91,31 @@ struct SearchReport: SetResult {
         return sentences.compactMap(\.self)
     }
 
+    /// Its counts of the faults that took effect and of the skipped steps say more than examples of these.
+    var usualCaveats: Set<Caveat.Kind> {
+        [.omittedSteps, .idleSteps, .shortenedSteps, .uncheckedFailover]
+    }
+
     var table: [String] { [] }
     var paragraphs: [String] {
-        [self.faultSummary, self.untestedKinds].compactMap(\.self) + self.set.notes
+        [self.faultSummary, self.skipSummary, self.untestedKinds, self.privacyNote].compactMap(
+            \.self
+        )
+            + self.set.notes
+    }
+
+    private var privacyNote: String? {
+        guard self.set.hasClusterFile == true, !self.findings.isEmpty else { return nil }
+        return
+            "Findings refer to your cluster file, and contain its flags; check them before you share them."
+    }
+
+    private var skipSummary: String? {
+        guard let counts = self.set.skipCounts, !counts.isEmpty else { return nil }
+        let reasons = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map {
+            "\(Figures.count($0.value)) \(SkipReason(rawValue: $0.key)?.phrase ?? "had another reason")"
+        }
+        return "Skipped steps: \(reasons.joined(separator: "; "))."
     }
 
     /// The most frequent kind comes first.
@@ -106,12 +130,22 @@ struct SearchReport: SetResult {
     private var untestedKinds: String? {
         guard let counts = self.set.faultCounts, let kinds = self.set.faultKinds else { return nil }
         let untested = kinds.filter { counts[$0] == nil }.sorted()
-        return untested.isEmpty ? nil : "Not tested: \(untested.joined(separator: ", "))."
+        let titles = ["Not tested", "Excluded", "Drawn only on request"]
+        let groups = Dictionary(grouping: untested) { kind in
+            if self.set.excludedKinds?.contains(kind) == true { return titles[1] }
+            return self.set.unrequestedKinds?.contains(kind) == true ? titles[2] : titles[0]
+        }
+        let sentences = titles.compactMap { title in
+            groups[title].map { "\(title): \($0.joined(separator: ", "))." }
+        }
+        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
     }
 
     func remarks(in directory: String) -> [String] {
+        let explained = Set(self.findings.flatMap(\.seeds))
         let undecided = self.set.runs.filter {
             $0.verdict == .inconclusive && $0.isDamagedByDesign != true
+                && $0.seed.map(explained.contains) != true
         }.prefix(5).map {
             ($0.directory.map { "\(directory)/\($0): " } ?? "") + $0.sentence
         }
@@ -119,7 +153,7 @@ struct SearchReport: SetResult {
             let replay = "tern replay \(directory)/\($0.directory)"
             return [
                 $0.title, "  \($0.sentence)", "  \($0.counts)",
-                "  \(self.set.environment ?? "")\(replay)",
+                "  \(self.set.environment ?? "")\(replay)", "",
             ]
         } + self.paragraphs + undecided
     }

@@ -2,7 +2,7 @@ package import Documents
 import Foundation
 package import Histories
 import TerminalText
-import Verdicts
+package import Verdicts
 
 /// The report of a set of runs, or of a search.
 package protocol SetResult: Sendable {
@@ -10,6 +10,8 @@ package protocol SetResult: Sendable {
     var status: RunStatus { get }
     /// The sentences of the verdict, without its word.
     var reasons: [String] { get }
+    /// The kinds of caveat that only the files state, because they are normal for it.
+    var usualCaveats: Set<Caveat.Kind> { get }
     /// The lines of the tables for a terminal; empty if nothing was measured.
     var table: [String] { get }
     /// The text below these tables; `directory` is the set's path, as a shell word.
@@ -42,14 +44,16 @@ extension RunSet {
     }
 
     /// Its own caveats, and an example of each kind that its runs have.
-    var caveatSentences: [String] {
-        let all = self.runs.flatMap { $0.caveats ?? [] }
+    var caveatSentences: [String] { self.caveatSentences(omitting: []) }
+
+    fileprivate func caveatSentences(omitting kinds: Set<Caveat.Kind>) -> [String] {
+        let all = self.runs.flatMap { $0.caveats ?? [] }.filter { !kinds.contains($0.kind) }
         let examples = all.map(\.kind).distinct.map { kind in
             let sentences = all.filter { $0.kind == kind }.map(\.sentence)
             let example = Set(sentences).count > 1 ? ", for example" : ""
             return "In \(Figures.quantity(sentences.count, "run"))\(example): \(sentences[0])"
         }
-        return examples + (self.caveats ?? []).map(\.sentence)
+        return examples + (self.caveats ?? []).filter { !kinds.contains($0.kind) }.map(\.sentence)
     }
 
     package var isComplete: Bool {
@@ -76,13 +80,23 @@ extension RunSet {
 }
 
 extension SetResult {
-    var reason: String { (self.reasons + self.set.caveatSentences).joined(separator: " ") }
+    package var usualCaveats: Set<Caveat.Kind> { [] }
+
+    var reason: String {
+        (self.reasons + self.set.caveatSentences(omitting: self.usualCaveats)).joined(
+            separator: " "
+        )
+    }
+
     package var sentence: String { "\(self.status.word): \(self.reason)" }
 
     /// The verdict for a terminal, whose tables name the stores if there are several.
     package var sentenceWithStore: String {
         let stores = self.set.stores
-        return stores.count == 1 ? "\(self.sentence) The store was \(stores[0])." : self.sentence
+        guard stores.count == 1, !self.set.runs.contains(where: { $0.isSystem == true }) else {
+            return self.sentence
+        }
+        return "\(self.sentence) The store was \(stores[0])."
     }
 
     package func text(as form: ReportForm) throws -> String {

@@ -141,16 +141,14 @@ package struct Explorer: Sendable {
         set.findings = []
         set.search = self.record
         set.faultKinds = self.space.faultKinds.map(\.rawValue)
+        set.excludedKinds = self.space.excludedKinds.map(\.rawValue)
+        set.unrequestedKinds = self.space.unrequestedKinds.map(\.rawValue)
+        set.hasClusterFile = self.space.cluster != nil
         set.environment = self.space.environment
         set.caveats = self.space.promises.map {
             $0.isolation == nil ? [.uncheckedFailover] : [.uncheckedIsolation, .uncheckedFailover]
         }
-        if self.space.cluster != nil {
-            set.notes = [
-                "Findings refer to your cluster file, and contain its flags; check them before you share them."
-            ]
-        }
-        set.notes += self.space.notes
+        set.notes = self.space.notes
         return set
     }
 
@@ -233,15 +231,12 @@ package struct Explorer: Sendable {
     /// A time limit is replaced by the last seed that was reached.
     private func command(until reached: UInt64) -> String {
         let last = self.limits.time == nil ? self.seeds.upperBound : reached
-        var words =
-            ["tern", "explore"] + self.space.arguments + [
-                "--seeds", "\(self.seeds.lowerBound)..\(last)",
-            ]
+        var words = ["--seeds", "\(self.seeds.lowerBound)..\(last)"]
         if self.limits.shard != .whole { words += ["--shard", "\(self.limits.shard)"] }
-        return (self.space.environment ?? "") + ShellWord.line(words + self.space.programArguments)
+        return self.space.command(adding: words)
     }
 
-    /// Nil if the task is cancelled.
+    /// Nil if the task is cancelled before the run has shown anything, so that a resumed search repeats the seed.
     private func run(seed: UInt64, number: Int, memory: SearchMemory) async throws -> Result? {
         try Files.makeDirectories(self.directory.file("experiments"))
         let file = try self.space.writeExperiment(
@@ -270,6 +265,10 @@ package struct Explorer: Sendable {
         judgement.map(self.jobs.note)
         if let judgement { Self.setAsideSharedEvidence(of: judgement, in: &sample) }
         let symptoms = Symptom.all(in: judgement, sample).filter { !$0.mayFollow }
+        if Task.isCancelled, symptoms.isEmpty, sample.verdict == .inconclusive {
+            try child.deleteFiles()
+            return nil
+        }
         if symptoms.isEmpty, sample.verdict != .holds, judgement?.course.damageByDesign != nil {
             sample.isDamagedByDesign = true
         }
@@ -312,6 +311,7 @@ package struct Explorer: Sendable {
 
     private func add(_ result: Result, to set: inout RunSet, at time: Int64) throws {
         set.countFaults(of: result.sample)
+        set.count(skipped: result.course?.skipReasons ?? [])
         if result.hasCheckedIsolation { set.caveats?.removeAll { $0.kind == .uncheckedIsolation } }
         var (sample, findings) = (result.sample, set.findings ?? [])
         (sample.faults, sample.samples, sample.remarks) = ([], nil, nil)

@@ -50,6 +50,7 @@ package struct SearchSpace: Sendable {
     private let workload: WorkloadOptions.Kind?
     private let upgradeTargets: [String]
     private var stores = SwarmDrawing.Stores()
+    private var drawsKind: @Sendable (FaultKind, _ damagesDisks: Bool) -> Bool = { _, _ in true }
     private var draw: Draw = { drawing, cluster, file, _ in
         drawing.experiment(on: cluster, file: file, cluster.capabilities(.planned))
     }
@@ -126,6 +127,10 @@ package struct SearchSpace: Sendable {
         }
         // The experiment's expectations replace the promises.
         self.promises = nil
+        let resolved = try self.resolve(experiment.clusterFile).cluster
+        self.drawsKind = { [experiment] in
+            SwarmDrawing.draws($0, for: experiment, on: resolved, damagesDisks: $1)
+        }
         self.draw = { [experiment] drawing, cluster, _, damagesDisks in
             drawing.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
         }
@@ -142,6 +147,7 @@ package struct SearchSpace: Sendable {
         }
         self.storeName = cluster.subjectName
         self.promises = promises
+        self.drawsKind = { SwarmDrawing.draws($0, for: nil, on: cluster, damagesDisks: $1) }
         self.draw = { drawing, cluster, file, damagesDisks in
             try drawing.experiment(
                 on: cluster,
@@ -167,7 +173,7 @@ package struct SearchSpace: Sendable {
         if let path = Environment.get("TERN_ETCD"),
             resolved.stores.contains(where: { $0.kind.has(.etcdRelease) })
         {
-            self.environment = "TERN_ETCD=\(ShellWord.quoted(path)) "
+            self.environment = "TERN_ETCD=\(ShellWord.quoted(Self.anchored(path))) "
         }
         // The plan of versions assumes that all members start on one release.
         if resolved.stores.count == 1 {
@@ -194,6 +200,11 @@ package struct SearchSpace: Sendable {
         }
         self.stores.flags = try flags(acceptedBy: resolved.stores)
         self.stores.commonFlags = try flags(acceptedBy: targets).intersection(self.stores.flags)
+    }
+
+    /// The supported kinds that it would draw only if an option or the experiment asked for them.
+    package var unrequestedKinds: [FaultKind] {
+        self.faultKinds.filter { !self.drawsKind($0, self.damagesDisks) }
     }
 
     /// Whether its draws depend on what the earlier runs have shown.
@@ -232,7 +243,8 @@ package struct SearchSpace: Sendable {
     /// What decides the experiment of a seed, without the path of the cluster file, which may differ by machine.
     func settingsByName() throws -> [String: String] {
         var settings = ["lab": Release.text, "store": self.storeName]
-        if !self.options.isEmpty { settings["options"] = ShellWord.line(self.options) }
+        let options = self.options(upgradingTo: self.upgradeTargets)
+        if !options.isEmpty { settings["options"] = ShellWord.line(options) }
         settings["checksum of the cluster file"] = try self.cluster.map {
             try Self.checksum(of: RunPlan.clusterFile($0))
         }
@@ -250,20 +262,37 @@ package struct SearchSpace: Sendable {
         return String(lines.joined(separator: "\n").stableHash, radix: 16)
     }
 
-    /// The words that select it, except for `programArguments`, which must come last.
-    var arguments: [String] {
+    /// The command that repeats it from any directory, with these further options.
+    package func command(adding more: [String]) -> String {
         let cluster = self.base == nil ? self.cluster : self.base?.cluster
-        return (self.base.map { [$0.argument] } ?? []) + (cluster.map { ["--cluster", $0] } ?? [])
-            + self.options
+        var words = ["tern", "explore"]
+        if let base = self.base { words.append(Self.anchored(base.argument)) }
+        if let cluster { words += ["--cluster", Self.anchored(cluster)] }
+        words += self.options(
+            upgradingTo: self.upgradeTargets.map { $0.contains("/") ? Self.anchored($0) : $0 }
+        )
+        let line = (self.environment ?? "") + ShellWord.line(words + more + self.programArguments)
+        // Any word of the user's program may be a relative path.
+        guard self.base?.programCommand.isEmpty == false,
+            let directory = try? Files.workingDirectory()
+        else { return line }
+        return "cd \(ShellWord.quoted(directory)) && \(line)"
     }
 
-    var programArguments: [String] { self.base.map { $0.programOptions + $0.programCommand } ?? [] }
+    /// The absolute path of a file, and any other word as it is.
+    private static func anchored(_ word: String) -> String {
+        Files.isFile(word) ? (try? Files.absolute(word)) ?? word : word
+    }
 
-    private var options: [String] {
+    private var programArguments: [String] {
+        self.base.map { $0.programOptions + $0.programCommand } ?? []
+    }
+
+    private func options(upgradingTo targets: [String]) -> [String] {
         var words: [String] = []
         if let store = self.store { words += ["--store", "\(store)"] }
         if let workload = self.workload { words += ["--workload", workload.rawValue] }
-        for target in self.upgradeTargets { words += ["--upgrade-to", target] }
+        for target in targets { words += ["--upgrade-to", target] }
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
         for setting in self.settings { words += ["--setting", "\(setting)"] }
         for kind in self.excludedKinds { words += ["--exclude", kind.rawValue] }

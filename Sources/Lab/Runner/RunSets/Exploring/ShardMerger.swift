@@ -53,7 +53,9 @@ package struct ShardMerger {
         self.directory = try RunDirectory.create(told: out, name: "merge")
         self.merged = RunSet(
             experiment: "explore",
-            reproduce: ShellWord.line(["tern", "merge"] + names),
+            reproduce: ShellWord.line(
+                try ["tern", "merge"] + names.map { Files.exists($0) ? try Files.absolute($0) : $0 }
+            ),
             planned: 0
         )
         self.merged.notes = Set(names).subtracting(reported).sorted().map {
@@ -66,6 +68,9 @@ package struct ShardMerger {
         let sets = self.sources.map(\.set)
         self.merged.environment = sets[0].environment
         self.merged.faultKinds = sets.flatMap { $0.faultKinds ?? [] }.distinct
+        self.merged.excludedKinds = sets[0].excludedKinds
+        self.merged.unrequestedKinds = sets[0].unrequestedKinds
+        self.merged.hasClusterFile = sets[0].hasClusterFile
         self.merged.notes += sets.flatMap(\.notes).distinct
         // Each says that something was never checked, which one shard can disprove.
         self.merged.caveats = sets[0].caveats?.filter { caveat in
@@ -80,6 +85,9 @@ package struct ShardMerger {
         // The faults are not counted by seed, so those of a repeated shard would count twice.
         if attempts.count == sets.count {
             self.merged.faultCounts = sets.compactMap(\.faultCounts).reduce([:]) {
+                $0.merging($1, uniquingKeysWith: +)
+            }
+            self.merged.skipCounts = sets.compactMap(\.skipCounts).reduce([:]) {
                 $0.merging($1, uniquingKeysWith: +)
             }
         }

@@ -23,13 +23,9 @@ extension SwarmDrawing {
             return self.drawn(by: nemesis, for: original, on: cluster)
         }
         let capabilities = cluster.capabilities(.planned, instances: original.instances)
-        let possible = capabilities.possibleKinds.filter { kind in
-            guard !self.excludedKinds.contains(kind) else { return false }
-            // Many systems rely on their clocks by design, so the user's own faults must include one.
-            if kind.traits.contains(.shiftsClocks), !original.shiftsClocks { return false }
-            guard cluster.hasEtcdAPI else { return damagesDisks || !kind.damagesDisk }
-            // The others need a workload and flags that suit them.
-            return [.process, .link, .cpu].contains(kind.sample?.mechanism)
+        let possible = capabilities.possibleKinds.filter {
+            !self.excludedKinds.contains($0)
+                && Self.draws($0, for: original, on: cluster, damagesDisks: damagesDisks)
         }
         var experiment = original
         guard !possible.isEmpty else {
@@ -67,6 +63,23 @@ extension SwarmDrawing {
         self.schedule(&experiment, by: nemesis, for: members, of: cluster)
         experiment.duration = FaultSchedule(experiment.steps).end + Self.serviceRest
         return experiment
+    }
+
+    /// Whether a new schedule may have a kind that the cluster supports; `original` is nil for a system's promises.
+    static func draws(
+        _ kind: FaultKind,
+        for original: Experiment?,
+        on cluster: ResolvedCluster,
+        damagesDisks: Bool
+    ) -> Bool {
+        if let nemesis = original?.nemesis {
+            return nemesis.choices.contains { $0.kind == kind && $0.weight > 0 }
+        }
+        // Many systems rely on their clocks by design, so the user's own faults must include one.
+        if kind.traits.contains(.shiftsClocks), original?.shiftsClocks != true { return false }
+        guard cluster.hasEtcdAPI else { return damagesDisks || !kind.damagesDisk }
+        // The others need a workload and flags that suit them.
+        return [.process, .link, .cpu].contains(kind.sample?.mechanism)
     }
 
     /// The time that a failover or a takeover needs, in nanoseconds.

@@ -82,12 +82,16 @@ struct ChildRun {
             return nil
         }
         // Checking a long history again takes time.
-        guard symptom != nil || !jobs.isFixed else { return sample }
-        let judgement =
-            sample.directory == nil ? nil : try RunFiles(path: self.path).report().judgement
-        judgement.map(jobs.note)
-        sample.lookFor(symptom, in: judgement)
-        return sample
+        if symptom != nil || !jobs.isFixed {
+            let judgement =
+                sample.directory == nil ? nil : try RunFiles(path: self.path).report().judgement
+            judgement.map(jobs.note)
+            sample.lookFor(symptom, in: judgement)
+        }
+        // An interrupted replay would count as one without the violation.
+        guard Task.isCancelled, sample.verdict == .inconclusive else { return sample }
+        try self.deleteFiles()
+        return nil
     }
 
     func deleteFiles() throws { try [self.path, self.log].forEach(Files.remove) }

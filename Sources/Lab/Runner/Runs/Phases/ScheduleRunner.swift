@@ -126,7 +126,11 @@ final class ScheduleRunner: Sendable {
         guard let (member, watcher) = match else {
             guard !self.board.endsEarly, !Task.isCancelled else { return }
             guard !step.isOptional else {
-                return self.skip(step, because: heldBack ?? "its condition was not met")
+                return self.skip(
+                    step,
+                    heldBack == nil ? .unmetCondition : .conflict,
+                    because: heldBack ?? "its condition was not met"
+                )
             }
             self.session.doubt(
                 .faultNotInjected,
@@ -271,7 +275,9 @@ final class ScheduleRunner: Sendable {
     }
 
     private func reportMiss(of step: ScheduledFault) {
-        guard !step.isOptional else { return self.skip(step, because: "the load ended first") }
+        guard !step.isOptional else {
+            return self.skip(step, .loadEnded, because: "the load ended first")
+        }
         // This is no harness delay: a member that hangs at its start also makes a fault overrun.
         self.session.doubt(
             .faultNotInjected,
@@ -298,14 +304,18 @@ final class ScheduleRunner: Sendable {
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
-        self.skip(step, because: "\(reason) for \(SpanText.print(waited))")
+        self.skip(
+            step,
+            isLed ? .conflict : .noLeader,
+            because: "\(reason) for \(SpanText.print(waited))"
+        )
         return false
     }
 
-    private func skip(_ step: ScheduledFault, because reason: String) {
-        self.recorder.record(
-            NoteEvent(text: "\(step): skipped because \(reason)", skipped: "\(step)")
-        )
+    private func skip(_ step: ScheduledFault, _ reason: SkipReason, because detail: String) {
+        var note = NoteEvent(text: "\(step): skipped because \(detail)", skipped: "\(step)")
+        note.skipReason = reason
+        self.recorder.record(note)
     }
 
     /// Waits until the supervisor has undone a fault, at most to the end of the load.
@@ -378,7 +388,7 @@ final class ScheduleRunner: Sendable {
             defer { self.board.note(injection: nil, ofStep: index) }
             let response = try await self.client.send(request)
             if case .skipped(let reason) = response {
-                self.skip(step, because: "it could not apply (\(reason))")
+                self.skip(step, .inapplicable, because: "it could not apply (\(reason))")
             }
             guard case .fault(let record) = response else { return nil }
             self.queue.note(record, of: index)
@@ -419,7 +429,7 @@ final class ScheduleRunner: Sendable {
                     recovery: 0
                 )
             {
-                self.skip(step, because: "it failed during a fault (\(error))")
+                self.skip(step, .failedUnderFault, because: "it failed during a fault (\(error))")
                 return nil
             }
             if let record, record.isOperation, let complaint = record.complaint,
