@@ -26,9 +26,15 @@ RECIPES = ROOT / "examples/shards"
 # The space tests the recipes' quoting.
 FOLDER = "the search"
 SHARDS, KILLED, SEEDS = 4, 1, 8
-# Most runs of this workload meet a bug of etcd 3.4.23.
 ETCD = CACHE / "etcd/usr/bin/etcd"
-SEARCH = f"--store etcd --workload watch --seeds 1..{SEEDS} --jobs 1 --shrink-for 0s --replays 0".split()
+# Every run has a finding, whichever faults its seed draws.
+EXPERIMENT = """apiVersion: tern/v1
+kind: Experiment
+cluster: three
+workload: {kind: register}
+expectations: {forbiddenLogs: [became leader]}
+"""
+SEARCH = f"--store etcd --seeds 1..{SEEDS} --jobs 1 --shrink-for 0s --replays 0".split()
 MERGED = pathlib.Path(".tern/runs/latest")
 SECONDS_MAX = 600
 
@@ -62,7 +68,9 @@ def occurrences(reports: list[Report]) -> list[tuple[str, int]]:
 def check_search(recipe: str, where: str, homes: list[str], wait: Callable[[subprocess.Popen[bytes]], None]) -> None:
     """`homes` has the working directory of each shard, and `wait` returns when all work of the recipe has ended."""
     folders = [pathlib.Path(home, FOLDER, f"shard-{number}") for number, home in enumerate(homes, 1)]
-    command = [str(RECIPES / recipe), FOLDER, where, *SEARCH]
+    experiment = pathlib.Path("elections.yaml").absolute()
+    experiment.write_text(EXPERIMENT)
+    command = [str(RECIPES / recipe), FOLDER, where, str(experiment), *SEARCH]
     first = shard_engines.start("first", *command)
     kill_shard(folders[KILLED - 1])
     wait(first)
@@ -79,7 +87,7 @@ def check_search(recipe: str, where: str, homes: list[str], wait: Callable[[subp
     failures = [one["failure"] for one in merged["runs"] if "failure" in one]
     hold("every run has a verdict", not failures, failures)
     hold("no finished run was repeated", all(one in merged["runs"] for one in partial["runs"]))
-    hold("several shards have findings", sum(bool(shard["findings"]) for shard in shards) > 1)
+    hold("every shard has a finding", all(shard["findings"] for shard in shards))
     found = occurrences(shards)
     hold(f"the merge has all {len(found)} pairs of symptom and seed", occurrences([merged]) == found, found)
     hold("each symptom is listed once", len(merged["findings"]) == len({symptom for symptom, _ in found}))
