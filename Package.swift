@@ -247,7 +247,7 @@ let package = Package(
             "Store/Server/DataDirectories",
             [
                 "Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "ReplicaCore",
-                "Storage", "StoreBasics", "StorePlatform",
+                "Storage", "StoreBasics", "StorePlatform", "V2",
             ]
         ),
         edge("Shared/TLS", ["COpenSSL", "COpenSSLExit", "CResolver"] + nio),

@@ -28,7 +28,6 @@ import Testing
                 $ etcdctl del key; etcdctl snapshot save s.db > /dev/null
                 0
                 etcdctl: API v2 has a key of that name; use rm to remove it
-                Warning: snapshots do not include v2 keys; `etcdctl backup` copies them
                 $ quiet() { etcdctl "$@" 2> /dev/null; }
                 $ quiet set key2 {"Name":"Ali:""location:""Riyadh"}
                 {Name:Ali:location:Riyadh}

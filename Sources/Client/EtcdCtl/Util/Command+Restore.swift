@@ -10,8 +10,8 @@ extension Command {
             summary: "Restore a member of a new cluster from a snapshot",
             details: """
                 Run it for every member with the same file, --initial-cluster and token. \
-                Both ternd and etcd can start on the result. A non-empty directory is never \
-                modified.
+                Both ternd and etcd can start on the result, but etcd 3.6 refuses v2 keys. A \
+                non-empty directory is never modified.
                 """,
             example: "\(group) restore backup.db --data-dir n1.etcd",
             options: [

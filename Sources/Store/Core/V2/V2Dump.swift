@@ -41,6 +41,13 @@ public struct V2Dump: Sendable {
         return nil
     }
 
+    /// Like `step`, but hands the text over as it is written, and keeps none of it.
+    public mutating func takePiece(bytes: Int) -> (text: [UInt8], isLast: Bool) {
+        let isLast = self.step(bytes: bytes) != nil
+        defer { self.writer.bytes = [] }
+        return (self.writer.bytes, isLast)
+    }
+
     private mutating func writeNode() {
         if let path = self.open[self.open.count - 1].popFirst() {
             self.writer.name(String(decoding: path.name, as: UTF8.self))

@@ -52,6 +52,7 @@ package struct Backup {
                 """
             )
         }
+        _ = try self.v2Store()
         let version = MemberRows.storageVersion(self.rows)?.description ?? ""
         var status = Status(bytes: self.rows.bytes, version: version)
         var keys: Set<[UInt8]> = []
@@ -95,7 +96,7 @@ package struct Backup {
         }
     }
 
-    private func damage(_ reason: String) -> DataError {
+    func damage(_ reason: String) -> DataError {
         DataError(damage: "\(self.rows.path) is damaged: \(reason)", in: self.rows.path)
     }
 

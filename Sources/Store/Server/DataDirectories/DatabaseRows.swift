@@ -74,6 +74,11 @@ final class DatabaseRows: Backend {
         if case .ternd(let database, _) = self.source { database } else { nil }
     }
 
+    /// The file, if it is in etcd's format and etcd has never written to it.
+    var untouchedFile: DatabaseFileSource? {
+        if case .etcd(let reader) = self.source, !reader.hasCommits { reader.source } else { nil }
+    }
+
     /// The size of the database, without what its file has behind it.
     var bytes: Int {
         switch self.source {

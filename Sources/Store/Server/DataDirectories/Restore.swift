@@ -4,6 +4,7 @@ import MVCC
 import Platform
 import ReplicaCore
 import Storage
+import V2
 
 /// Makes one member of a new cluster from a backup.
 ///
@@ -21,6 +22,8 @@ package struct Restore: Sendable {
     /// Whether the backup's alarms are left out; etcd's restore keeps them.
     package var disarmsAlarms = false
     /// By how much the revision is raised, and then called compacted; 0 leaves both.
+    ///
+    /// The index of a v2 store rises by as much.
     package var revisionBump: UInt64 = 0
 
     package struct Outcome: Hashable, Sendable {
@@ -31,7 +34,7 @@ package struct Restore: Sendable {
 
     package init() {}
 
-    /// Writes the member's files in constant memory.
+    /// Writes the member's files, with only the v2 store in memory.
     ///
     /// When it throws, nothing of them is left.
     package func run(from path: String, progress: ProgressReport = { _ in }) throws -> Outcome {
@@ -59,17 +62,20 @@ package struct Restore: Sendable {
         if wasMarked { try checkHash() }
         try site.build { directory in
             if !wasMarked { try checkHash() }
-            var rows = backup.rows
-            if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
+            var (rows, v2) = (backup.rows, try backup.v2Store())
+            if self.revisionBump > 0 {
+                _ = try RevisionBump.apply(self.revisionBump, to: &rows)
+                if let index = v2?.index { v2?.renumber(to: index &+ self.revisionBump) }
+            }
             if self.disarmsAlarms {
                 var alarms: [[UInt8]] = []
                 try rows.walk(Bucket.alarm.bytes) { key, _ in alarms.append(key.array) }
                 for key in alarms { rows.delete(.alarm, key.span) }
             }
             metadata.clusterID =
-                Self.distinctClusterID(of: members.map(\.id), &rows) ?? derived.clusterID
+                Self.distinctClusterID(of: members.map(\.id), &rows, v2) ?? derived.clusterID
             var steps: [DiskStep] = []
-            try ReplicaLog.restore(metadata, members: members, rows: &rows, into: &steps)
+            try ReplicaLog.restore(metadata, members: members, rows: &rows, v2: v2, into: &steps)
             try rows.write(to: directory.databasePath) { try progress((1 + 4 * $0) / 5) }
             // They end by syncing the directory that the database is in.
             try FileDisk(directory).perform(steps)
@@ -81,18 +87,22 @@ package struct Restore: Sendable {
         )
     }
 
-    /// A cluster ID that depends on the restored revision, if the members keep the IDs of the backup.
+    /// A cluster ID that depends on the restored revision, if the members keep the IDs of the backup
+    /// or it has a v2 store.
     ///
     /// With etcd's ID, a member that kept its old log or got another backup would join and serve other data.
+    /// So would one that was restored by a tool that omits the v2 store.
     private static func distinctClusterID(
         of members: [UInt64],
-        _ rows: inout DatabaseRows
+        _ rows: inout DatabaseRows,
+        _ v2: V2Store?
     ) -> UInt64? {
         let keepsID = members.contains { id in
             let key = Array(String(id, radix: 16).utf8)
             return rows.read(.members, key.span) { _ in }
         }
-        guard keepsID, members.count > 1 else { return nil }
-        return Identity.cluster(members + [UInt64(clamping: RevisionBump.latest(in: &rows))])
+        guard keepsID || v2 != nil, members.count > 1 else { return nil }
+        let revision = UInt64(clamping: RevisionBump.latest(in: &rows))
+        return Identity.cluster(members + [revision] + (v2.map { [$0.index] } ?? []))
     }
 }

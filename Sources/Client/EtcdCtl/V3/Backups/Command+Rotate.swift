@@ -35,7 +35,7 @@ extension Command {
             )
             try await invocation.rotate(in: run, keeping: retention)
         }
-        await SnapshotDownload.warnOfV2Keys(invocation, connection)
+        await SnapshotDownload.checkV2Keys(in: "\(path)/latest.db", invocation, connection)
     }
 }
 

@@ -1,3 +1,4 @@
+import DataDirectories
 import EtcdAPI
 import EtcdClient
 import Platform
@@ -43,14 +44,20 @@ enum SnapshotDownload {
         return version
     }
 
-    static func warnOfV2Keys(_ invocation: Invocation, _ connection: Connection) async {
-        if await V2Glance(invocation, connection).hasKeys {
-            Console.note(
-                """
-                Warning: snapshots do not include v2 keys; `\(invocation.program) backup` \
-                copies them
-                """
-            )
-        }
+    /// Warns if the cluster has v2 keys and the file has none, as when etcd sent it.
+    static func checkV2Keys(
+        in path: String,
+        _ invocation: Invocation,
+        _ connection: Connection
+    ) async {
+        guard (try? Backup(path))?.hasV2Store == false,
+            await V2Glance(invocation, connection).hasKeys
+        else { return }
+        Console.note(
+            """
+            Warning: this member's snapshots omit its v2 keys; back up a member that runs a \
+            current ternd, or copy the data directory with `\(invocation.program) backup`
+            """
+        )
     }
 }

@@ -47,7 +47,7 @@ private enum SnapshotSaving {
         }
         Console.print("Snapshot saved at \(path)")
         if !version.isEmpty { Console.print("Server version \(version)") }
-        await SnapshotDownload.warnOfV2Keys(invocation, connection)
+        await SnapshotDownload.checkV2Keys(in: path, invocation, connection)
     }
 
     private static func save(from client: EtcdClient, to path: String) async throws -> String {

@@ -61,7 +61,7 @@ struct PeerChange: Sendable {
         try await Rebuild.check(new)
         let loss =
             new.hasRoom(toLose: empty)
-            ? "keeping every acknowledged write but no API v2 keys"
+            ? "keeping every acknowledged write"
             : "losing any writes that only \(empty.joined(separator: ", ")) had"
         return
             "all members and rebuild the cluster from their data for the new peer URLs, under a new cluster ID, \(loss)"

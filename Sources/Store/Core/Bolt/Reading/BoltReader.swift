@@ -34,6 +34,9 @@ public struct BoltReader<Source: BoltSource> {
     /// The size of the database without what the file has behind it.
     public var fileBytes: Int { Int(self.meta.pageCount) * self.meta.pageBytes }
 
+    /// Whether bbolt has written to the file; a new one has the transactions 0 and 1.
+    public var hasCommits: Bool { self.meta.transaction > 1 }
+
     public func bucket(_ name: [UInt8]) -> BoltBucket? {
         self.buckets.first { $0.name == name }
     }

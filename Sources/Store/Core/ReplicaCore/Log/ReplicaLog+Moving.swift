@@ -3,6 +3,7 @@ import EtcdAPI
 public import MVCC
 import Raft
 public import Storage
+public import V2
 
 /// Restoring a backup, and migrating a data directory from or to etcd.
 extension ReplicaLog {
@@ -10,11 +11,13 @@ extension ReplicaLog {
     /// metadata.
     ///
     /// A snapshot immediately covers the bootstrap entries, so that later members are sent the
-    /// database. The log alone has none of the restored keys.
+    /// database. The log alone has none of the restored keys. That snapshot also holds the backup's
+    /// v2 store, if it has one.
     public static func restore<Store: Backend>(
         _ metadata: WALMetadata,
         members: [ClusterMember],
         rows: inout Store,
+        v2: V2Store? = nil,
         segmentBytes: Int = WALWriter.segmentBytesDefault,
         into steps: inout [DiskStep]
     ) throws(ClusterError) {
@@ -33,7 +36,10 @@ extension ReplicaLog {
             index: founded.state.commit,
             term: founded.state.term
         )
-        log.writer.save(Snapshot(data: cluster.v2Dump(), metadata: place), into: &steps)
+        var v2 = v2
+        v2?.replaceCluster(with: cluster.v2Files)
+        let data = v2?.dump() ?? cluster.v2Dump()
+        log.writer.save(Snapshot(data: data, metadata: place), into: &steps)
         // Clear the backup's cluster version, so that any server version can start on these files.
         // The new members negotiate their own.
         cluster.replaceRows(in: &rows)

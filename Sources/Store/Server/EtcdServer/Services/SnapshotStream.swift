@@ -6,8 +6,9 @@ import PeerTransport
 import Platform
 import ReplicaCore
 import StorePlatform
+import V2
 
-/// Answers `Maintenance.Snapshot`: the database in pieces, then its SHA-256.
+/// Answers `Maintenance.Snapshot`: the database and the v2 store in pieces, then their SHA-256.
 ///
 /// A piece is asked for when the client has room for it, so that a slow client costs neither memory nor
 /// more than the pages its snapshot keeps.
@@ -39,7 +40,8 @@ final class SnapshotStream: StreamHandler {
                 return
             }
             self.version = self.member.exportedVersion ?? ""
-            self.member.export(pieceBytes: Self.pieceBytes) { result in
+            let v2 = self.member.core.v2Store
+            self.member.export(pieceBytes: Self.pieceBytes, v2: v2) { result in
                 switch result {
                 case .success(let outlet):
                     self.outlet = outlet

@@ -1,5 +1,6 @@
 import Backends
 import Basics
+import DataDirectories
 import EtcdAPI
 import HTTP
 import MVCC
@@ -9,6 +10,7 @@ import Platform
 import Raft
 import ReplicaCore
 import Storage
+import V2
 
 extension Member {
     /// How much of a database is made or sent at a time, in bytes.
@@ -49,10 +51,11 @@ extension Member {
         self.core.storageVersion.flatMap { $0.minor > 5 ? $0.description : nil }
     }
 
-    /// Measures the committed database; `body` is called on the loop.
+    /// Measures the committed database, and the v2 store of a backup; `body` is called on the loop.
     func export(
         pieceBytes: Int,
         asRows: Bool = false,
+        v2: V2Store? = nil,
         _ body: @escaping (Result<SnapshotOutlet, any Error>) -> Void
     ) {
         let bound = NIOLoopBound(body, eventLoop: self.loop)
@@ -65,7 +68,9 @@ extension Member {
             let result = Result<any DatabaseExport, any Error> {
                 let snapshot = try database.snapshot()
                 if asRows { return RowStream(snapshot) }
-                return try SnapshotExport(snapshot, storageVersion: version)
+                let export = try SnapshotExport(snapshot, storageVersion: version)
+                guard let v2, let section = V2Section(v2) else { return export }
+                return BackupExport(export, section)
             }
             loop.execute {
                 bound.value(
