@@ -1,3 +1,4 @@
+import Glibc
 import TestSupport
 import Testing
 
@@ -40,6 +41,28 @@ import Testing
             )
             #expect(String(decoding: answer ?? [], as: UTF8.self).contains("etcdserver"))
         }
+    }
+
+    @Test func `a learner that has caught up is healthy, but not ready`() async throws {
+        let flags = ["--compat-version=3.5"]
+        let fixture = try await ternd(flags: flags)
+        let (voter, ports) = (fixture.members[0], try FreePorts.pick(2))
+        let (client, peer) = ("http://127.0.0.1:\(ports[0])", "http://127.0.0.1:\(ports[1])")
+        try await voter.etcdctl.run(["member", "add", "b", "--learner", "--peer-urls=\(peer)"])
+        let stage = try Stage()
+        try stage.start(
+            "b",
+            Stage.member(try BuiltTool.path("ternd"), "b", client: client, peer: peer) + flags + [
+                "--initial-cluster=a=http://127.0.0.1:\(voter.peerPort),b=\(peer)",
+                "--initial-cluster-state=existing",
+            ]
+        )
+        try await stage.hear("b", Stage.ready)
+        #expect(try await eventually { askHTTP(ports[0], "GET /health").hasPrefix("200 ") })
+        let readiness = askHTTP(ports[0], "GET /readyz")
+        #expect(readiness.hasPrefix("503 ") && readiness.contains("[-]non_learner"))
+        #expect(askHTTP(ports[0], "GET /readyz?exclude=non_learner") == "200 ok\n")
+        stage.end("b", by: SIGKILL)
     }
 
     @Test func `probes are answered where --listen-metrics-urls says, without a leader too`()

@@ -32,8 +32,9 @@ extension Member {
     }
 
     func checkReadiness(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer) {
-        var checks: [HealthCheck] = [.dataCorruption, .serializableRead, .linearizableRead]
-        if self.configuration.compatibility != .v35 { checks.append(.nonLearner) }
+        let checks: [HealthCheck] = [
+            .dataCorruption, .serializableRead, .linearizableRead, .nonLearner,
+        ]
         self.check(request, "/readyz", checks, answer)
     }
 
@@ -49,12 +50,15 @@ extension Member {
         isSerializable: Bool,
         _ body: @escaping (String?) -> Void
     ) {
-        let request = RangeRequest(
+        let range = RangeRequest(
             key: Array("health".utf8),
             limit: 1,
             serializable: isSerializable
         )
-        self.ask(.range(request), by: .member, isRedirectable: true) { outcome in
+        // A learner refuses a linearizable range, but can show that it has caught up.
+        let request: ReplicaRequest =
+            self.core.isLearner && !isSerializable ? .readBarrier : .range(range)
+        self.ask(request, by: .member, isRedirectable: true) { outcome in
             switch outcome {
             // The alarm is told by itself, and is no reason to restart a member.
             case .message, .failed(.corrupt): body(nil)
