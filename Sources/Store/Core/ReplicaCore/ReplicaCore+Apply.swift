@@ -165,10 +165,7 @@ extension ReplicaCore {
             LeaseRevokeResponse(header: self.fullHeader).write(to: &writer)
         case .leaseCheckpoint(let request):
             for checkpoint in request.checkpoints {
-                try self.keyspace.checkpointLease(
-                    checkpoint.id,
-                    remaining: checkpoint.remainingTTL
-                )
+                self.keyspace.checkpointLease(checkpoint.id, remaining: checkpoint.remainingTTL)
             }
         case .alarm(let alarm): self.apply(alarm, into: &writer)
         case .clusterVersionSet, .clusterMemberAttrSet, .downgradeInfoSet:

@@ -178,8 +178,8 @@ struct LessorTests {
         #expect(self.checkpoints() == [1])
         let clearing = Lessor.Renewal.renewed(ttl: 100, clearsCheckpoint: true)
         #expect(self.renew(1) == clearing)
-        try self.keyspace.checkpointLease(1, remaining: 95)
-        try self.keyspace.checkpointLease(1, remaining: 0)
+        self.keyspace.checkpointLease(1, remaining: 95)
+        self.keyspace.checkpointLease(1, remaining: 0)
         let plain = Lessor.Renewal.renewed(ttl: 100, clearsCheckpoint: false)
         #expect(self.renew(1) == plain)
     }
@@ -194,6 +194,20 @@ struct LessorTests {
     }
 
     @Test
+    func `each lease gets its checkpoint in its own time, rounded up`() throws {
+        _ = try self.keyspace.grantLease(1, ttl: 100)
+        self.keyspace.lessor.promote(extension: 0)
+        self.keyspace.lessor.advance(ticks: 20)
+        _ = try self.keyspace.grantLease(2, ttl: 100)
+        #expect(self.checkpoints().isEmpty)
+        self.keyspace.lessor.advance(ticks: 35)
+        let due = self.keyspace.lessor.takeCheckpoints(limit: 10)
+        #expect(due.map(\.id) == [1] && due.map(\.remaining) == [95])
+        self.keyspace.lessor.advance(ticks: 15)
+        #expect(self.checkpoints() == [2])
+    }
+
+    @Test
     func `the next leader goes on from a checkpoint`() throws {
         _ = try self.keyspace.grantLease(1, ttl: 100)
         self.keyspace.lessor.promote(extension: 0)
@@ -203,7 +217,7 @@ struct LessorTests {
         let due = self.keyspace.lessor.takeCheckpoints(limit: 10)
         #expect(due.map(\.id) == [1] && due.map(\.remaining) == [95])
         #expect(self.checkpoints().isEmpty)
-        try self.keyspace.checkpointLease(1, remaining: 95)
+        self.keyspace.checkpointLease(1, remaining: 95)
         let next = Keyspace(self.keyspace.store)
         next.lessor.promote(extension: 0)
         #expect(next.lessor.describe(1)?.remaining == 95)
@@ -217,7 +231,7 @@ struct LessorTests {
     @Test
     func `a checkpoint of any number of seconds can be counted down`() throws {
         _ = try self.keyspace.grantLease(1, ttl: 100)
-        try self.keyspace.checkpointLease(1, remaining: .max)
+        self.keyspace.checkpointLease(1, remaining: .max)
         self.keyspace.lessor.promote(extension: 0)
         #expect(self.keyspace.lessor.describe(1)?.remaining == LeaseSettings.ttlMax)
     }

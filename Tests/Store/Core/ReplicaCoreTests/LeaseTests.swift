@@ -206,6 +206,24 @@ import Testing
         #expect(described.ttl >= 58)
     }
 
+    @Test func `a keep-alive that clears the checkpoint of a revoked lease does not fail`() throws {
+        var settings = Simulation.Settings()
+        settings.leaseCheckpointTicks = 20
+        let simulation = try Simulation(3, seed: 17, settings)
+        let leader = try simulation.waitForQuiet()
+        for delay in 0..<4 {
+            let lease = try self.grant(simulation, leader, ttl: 60)
+            try simulation.run(turns: 3 * Self.turnsPerSecond)
+            var isAnswered = false
+            simulation.ask(leader, .leaseKeepAlive(.init(id: lease))) { outcome in
+                if case .message = outcome { isAnswered = true }
+            }
+            try simulation.run(turns: delay)
+            simulation.ask(leader, .leaseRevoke(.init(id: lease))) { _ in }
+            #expect(try simulation.run { isAnswered }, "after \(delay) turns")
+        }
+    }
+
     /// The checkpoint may be taken back when another member leads already and counts from it.
     @Test func `a keep-alive answered across a change of leader counts for the new one`() throws {
         var settings = Simulation.Settings()

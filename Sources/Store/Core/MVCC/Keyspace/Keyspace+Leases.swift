@@ -29,11 +29,9 @@ extension Keyspace {
 
     /// Persists a lease's remaining TTL in seconds, so that the next leader resumes from it.
     ///
-    /// - Throws: `leaseNotFound`.
-    public func checkpointLease(_ id: Int64, remaining: Int64) throws(EtcdError) {
-        guard let row = self.lessor.checkpoint(id, remaining: remaining) else {
-            throw .leaseNotFound
-        }
+    /// As in etcd, a lease that was revoked meanwhile is skipped: its entry may name others too.
+    public func checkpointLease(_ id: Int64, remaining: Int64) {
+        guard let row = self.lessor.checkpoint(id, remaining: remaining) else { return }
         self.store.put(.lease, LeaseRow.key(id).span, row.encode().span)
     }
 

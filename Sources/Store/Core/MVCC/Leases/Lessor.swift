@@ -66,8 +66,8 @@ public struct Lessor: Sendable {
     private var isPrimary = false
     /// The start tick of the latest ReadIndex round that confirmed this member's leadership.
     private var confirmed: UInt64 = 0
-    /// The last tick at which `takeCheckpoints` returned every due checkpoint.
-    private var checkpointsTaken: UInt64?
+    /// No checkpoint is due before this tick, which saves a scan of all leases at every tick.
+    private var checkpointsDue: UInt64 = 0
 
     /// Creates a lessor that has no leases and is not primary.
     public init(_ settings: LeaseSettings = LeaseSettings()) {
@@ -285,10 +285,17 @@ extension Lessor {
 
     /// Up to `limit` leases that are due for a checkpoint, with their remaining TTLs in seconds.
     public mutating func takeCheckpoints(limit: Int) -> [(id: Int64, remaining: Int64)] {
-        guard self.isPrimary, self.settings.checkpointTicks > 0, self.checkpointsTaken != self.now
+        guard self.isPrimary, self.settings.checkpointTicks > 0, self.checkpointsDue <= self.now
         else { return [] }
-        let ids = self.leases.compactMap { $1.checkpoint <= self.now ? $0 : nil }
-        if ids.count <= limit { self.checkpointsTaken = self.now }
+        var (ids, next) = ([Int64](), self.now + self.settings.checkpointTicks)
+        for (id, lease) in self.leases {
+            if lease.checkpoint > self.now {
+                next = min(next, lease.checkpoint)
+            } else {
+                ids.append(id)
+            }
+        }
+        if ids.count <= limit { self.checkpointsDue = next }
         var due: [(id: Int64, remaining: Int64)] = []
         for id in ids.sorted() where due.count < limit {
             guard var lease = self.leases[id], let deadline = lease.deadline, deadline > self.now
@@ -296,8 +303,10 @@ extension Lessor {
             lease.checkpoint = self.now + self.settings.checkpointTicks
             lease.hasCheckpoint = true
             self.leases[id] = lease
+            // Round up, without the tick that `setDeadline` adds, so that the lease cannot end early.
             // A checkpoint of 0 would clear the last one, and give the lease its whole TTL again.
-            let seconds = max(1, (deadline - self.now) / self.settings.ticksPerSecond)
+            let (ticks, second) = (deadline - self.now - 1, self.settings.ticksPerSecond)
+            let seconds = max(1, (ticks + second - 1) / second)
             due.append((id, Int64(seconds)))
         }
         return due
