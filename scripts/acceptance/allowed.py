@@ -143,6 +143,11 @@ ALLOWED = [
         only_for=r"^status 400$",
     ),
     Allowance(
+        "ternd", "a request from an origin that --cors does not list is refused; etcd only hides the response",
+        r"^gateway-http: .*'Origin': 'http://other\.example'", rf'{ANSWER}|^"the origin .*', "",
+        only_beside=r"^status 200$", only_for=r"^status 403$",
+    ),
+    Allowance(
         "ternd", "a certificate without a common name identifies no user; etcd treats it as a user without permissions",
         r"^certificates: etcdctl \$\{nameless\} (put|get) ",
         r"(code = \w+ desc = )?etcdserver: (permission denied|user name is empty)", "<refused>",

@@ -112,8 +112,9 @@ class Trial:
             f"--listen-client-urls=https://127.0.0.1:{self.client_port},{plain}", f"--advertise-client-urls={plain}",
             f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=default={peer}"]
         for prefix, side in (("", "client"), ("peer-", "peer")):
-            command += [f"--{prefix}cert-file={pair}cert", f"--{prefix}key-file={pair}key", f"--{prefix}client-cert-auth"]
-            command += [] if self.shape.system else [f"--{prefix}trusted-ca-file=ca"]
+            command += [f"--{prefix}cert-file={pair}cert", f"--{prefix}key-file={pair}key"]
+            # ternd trusts the system's CAs only for the servers that it dials.
+            command += [] if self.shape.system else [f"--{prefix}trusted-ca-file=ca", f"--{prefix}client-cert-auth"]
             command += [f"--{side}-crl-file=crl"] if "crl" in self.files else []
         with self.process(command + self.shape.flags) as child:
             eventually("a start or an exit", lambda: child.poll() is not None or self.is_serving(), PATIENCE, 0.01)

@@ -18,6 +18,10 @@ enum PeerAction {
     ///
     /// Checks and words are etcd's, in etcd's order: method, compatibility, path, sender, receiver.
     static func of(_ head: HTTPRequestHead, _ transport: PeerTransport) -> PeerAction {
+        // Only a browser sends that header, and no web page is a peer.
+        guard !head.headers.contains(name: "Origin") else {
+            return .refuse(.text(403, "the peer port takes no request with an Origin header"))
+        }
         let path = String(head.uri.prefix { $0 != "?" })
         switch path {
         case "/raft": return self.posted(.message, head, transport)

@@ -171,7 +171,7 @@ import Testing
 
     @Test func `a certificate is demanded as of v3, and its common name is a user`() async throws {
         let flags =
-            Certificates.flags("good") + ["--client-cert-auth", "--cors=http://own.example:8080"]
+            Certificates.flags("good") + ["--client-cert-auth", "--cors=*,http://own.example:8080"]
         var server = try await Server(try await Certificates.stage(), scheme: "https", flags)
         server.options = ["--cacert", "ca.crt"]
         #expect(try await server.ask("PUT", "/v2/keys/k") == "000")
@@ -199,15 +199,5 @@ import Testing
             let answer = try await server.ask("POST", "/v2/keys/q", "-HOrigin: \(origin)")
             #expect(answer.suffix(3) == status)
         }
-    }
-
-    @Test func `without the gateway a page changes nothing`() async throws {
-        let server = try await Server(try Stage(), ["--enable-grpc-gateway=false"])
-        let page = "-HOrigin: http://other.example"
-        for (method, path) in [("POST", "keys/q"), ("PUT", "keys/q"), ("DELETE", "members/1")] {
-            #expect(try await server.ask(method, "/v2/" + path, page).hasSuffix("--cors\n403"))
-        }
-        #expect(try await server.ask("GET", "/v2/keys/q", page).suffix(3) == "404")
-        #expect(try await server.ask("POST", "/v2/keys/q").suffix(3) == "201")
     }
 }

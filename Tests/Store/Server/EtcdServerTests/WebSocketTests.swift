@@ -73,17 +73,17 @@ import Testing
         #expect(try WebSocketClient(port: port, "/v3/watch", version: 8).head.contains(" 400 "))
     }
 
-    @Test func `a token comes as a subprotocol, a header or a cookie of the same origin`()
+    @Test func `a token comes as a subprotocol, a header or the cookie of a listed origin`()
         async throws
     {
-        let fixture = try await ternd(flags: Login.flags)
+        let fixture = try await ternd(flags: Login.flags + ["--cors=*,http://page.example"])
         let member = fixture.members[0]
         try await Login.secure(member)
         let token = try #require(try Login(member, as: "u").token)
         let cases = [
             ("Accept: */*", false), ("Sec-WebSocket-Protocol: Bearer, \(token)", true),
             ("Authorization: \(token)", true), ("Cookie: a=b; token=\(token)", true),
-            ("Cookie: token=\(token)\r\nOrigin: http://member", true),
+            ("Cookie: token=\(token)\r\nOrigin: http://page.example", true),
             ("Cookie: token=\(token)\r\nOrigin: http://other.example", false),
         ]
         for (header, isAdmitted) in cases {
@@ -100,7 +100,7 @@ import Testing
 
     @Test func `--cors keeps other pages from opening one`() async throws {
         let fixture = try await ternd(flags: ["--cors=http://page.example:81"])
-        for (origin, status) in [("page.example:81", 101), ("member", 101), ("other.example", 403)]
+        for (origin, status) in [("page.example:81", 101), ("member", 403), ("other.example", 403)]
         {
             let socket = try WebSocketClient(
                 port: fixture.members[0].clientPort,

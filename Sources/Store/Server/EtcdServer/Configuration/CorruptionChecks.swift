@@ -8,14 +8,9 @@ package struct CorruptionChecks: Sendable {
     let compactionInterval: Int64?
 
     init(_ values: FlagValues) {
-        let gates = FeatureGates(values["feature-gates"])
-        self.isAtStart =
-            gates.isOn("InitialCorruptCheck")
-            ?? values.boolean("experimental-initial-corrupt-check")
+        self.isAtStart = values.hasFeature("InitialCorruptCheck")
         self.interval = values.interval("corrupt-check-time")
-        let checksCompactions =
-            gates.isOn("CompactHashCheck")
-            ?? values.boolean("experimental-compact-hash-check-enabled")
+        let checksCompactions = values.hasFeature("CompactHashCheck")
         self.compactionInterval =
             checksCompactions ? values.interval("compact-hash-check-time") ?? 60_000_000_000 : nil
     }

@@ -68,10 +68,18 @@ struct Encryption: Sendable {
         guard self.selfSignedYears != 0 else {
             throw ProgramError("--self-signed-cert-validity must be greater than 0")
         }
-        if let url = self.urls.first(where: \.isSecure), !self.hasCertificate {
+        guard let url = self.urls.first(where: \.isSecure) else { return }
+        guard self.hasCertificate else {
             throw ProgramError(
                 "TLS key/cert (--\(prefix)cert-file, --\(prefix)key-file) must be provided for"
                     + " \(self.side) url \(url) with HTTPS scheme"
+            )
+        }
+        guard !self.settings.demandsCertificate || self.settings.authorities != nil else {
+            throw ProgramError(
+                "--\(prefix)client-cert-auth on \(url) would accept a certificate from any CA of the"
+                    + " system: pass --\(prefix)trusted-ca-file with the CA that issues your"
+                    + " \(self.side)s' certificates"
             )
         }
     }
@@ -84,12 +92,6 @@ struct Encryption: Sendable {
         for url in urls where !url.isSecure && (self.hasCertificate || settings.verifiesClients) {
             self.remarks.append(
                 "\(url) does not use TLS: no \(self.side) certificate is required on it"
-            )
-        }
-        if settings.demandsCertificate, settings.authorities == nil {
-            self.remarks.append(
-                "--\(prefix)client-cert-auth without --\(prefix)trusted-ca-file accepts "
-                    + "any certificate issued by a system CA"
             )
         }
         let rules = settings.allowedCommonNames + settings.allowedHosts

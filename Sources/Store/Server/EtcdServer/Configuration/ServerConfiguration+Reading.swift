@@ -81,12 +81,14 @@ extension ServerConfiguration {
         self.reusesPort = values.boolean("socket-reuse-port")
         self.servesGateway = values.boolean("enable-grpc-gateway")
         self.servesV2 = values.boolean("enable-v2")
-        self.origins = Self.welcome(values.list("cors"))
+        self.origins = try AllowedOrigins(values.list("cors"))
         self.hosts = Self.welcome(values.list("host-whitelist"))
         self.peerReadTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-read-timeout"))
         self.peerWriteTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-write-timeout"))
         self.watchProgressInterval = Self.watchProgressInterval(values)
         self.downgradeCheckInterval = values.nanoseconds("downgrade-check-time")
+        // etcd's interval, which no flag changes.
+        self.leaseCheckpointInterval = values.hasFeature("LeaseCheckpoint") ? 300_000_000_000 : 0
         self.logins = try LoginConfiguration(values)
         self.autoCompaction = try Self.autoCompaction(values)
         self.corruptionChecks = CorruptionChecks(values)

@@ -92,8 +92,7 @@ package struct ServerConfiguration: Sendable {
     package var reusesPort: Bool
     package var servesGateway: Bool
     package var servesV2: Bool
-    /// The origins whose pages may read what HTTP answers; nil for all.
-    package var origins: [String]?
+    package var origins: AllowedOrigins
     /// The names under which HTTP is served; nil for all.
     package var hosts: [String]?
     /// Nanoseconds a peer's connection may be silent.
@@ -107,6 +106,8 @@ package struct ServerConfiguration: Sendable {
     package var watchProgressInterval: Int64
     /// Nanoseconds between looks whether a downgrade is complete; 0 for none.
     package var downgradeCheckInterval: Int64
+    /// Nanoseconds between a leader's checkpoints of a lease; 0 for none.
+    package var leaseCheckpointInterval: Int64
     package var logins: LoginConfiguration
     package var autoCompaction: AutoCompaction
     package var corruptionChecks: CorruptionChecks

@@ -134,6 +134,9 @@ final class RunningServer: Sendable {
         guard let member = self.member.value else { throw ChannelError.ioOnClosedChannel }
         try HTTPConnection.serve(channel) { request, reply in
             BodilessReader {
+                if let refusal = member.configuration.origins.refusal(of: request.origin) {
+                    return reply.send(.text(403, refusal))
+                }
                 HTTPRoute.serve(request, of: HTTPRoute.probes, by: member, reply.send)
             }
         }

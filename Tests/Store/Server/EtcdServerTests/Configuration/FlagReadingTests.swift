@@ -75,6 +75,12 @@ import Testing
                 "--listen-peer-urls=HTTP://127.0.0.1:1", \.listenPeerURLs.first?.text,
                 "http://127.0.0.1:1"
             ),
+            ("", \.leaseCheckpointInterval, "0"),
+            ("--feature-gates=LeaseCheckpoint=true", \.leaseCheckpointInterval, "300000000000"),
+            (
+                "--compat-version=3.5 --experimental-enable-lease-checkpoint",
+                \.leaseCheckpointInterval, "300000000000"
+            ),
             ("--data-dir= --name=a", \.dataDirectory, "a.etcd"),
             ("--log-level=WARN", \.logging.level, "warn"),
             ("--log-level=", \.logging.level, "info"),
@@ -156,6 +162,28 @@ import Testing
     @Test(arguments: Self.refusals)
     func `what etcd refuses is refused, and only that`(_ line: String, _ sentence: String) {
         #expect(Self.sentence(line) == sentence)
+    }
+
+    @Test(arguments: ["", "peer-"])
+    func `a demand for certificates needs a CA file where there is TLS`(_ prefix: String) {
+        let side = prefix.isEmpty ? "client" : "peer"
+        let flags =
+            "--advertise-client-urls=http://a:1 --\(prefix)cert-file=a --\(prefix)key-file=b"
+            + " --\(prefix)client-cert-auth --listen-\(side)-urls="
+        let secure = flags + "https://127.0.0.1:1"
+        #expect(Self.sentence(secure).contains("pass --\(prefix)trusted-ca-file"))
+        #expect(Self.sentence(secure + " --\(prefix)trusted-ca-file=c") == "taken")
+        #expect(Self.sentence(flags + "http://127.0.0.1:1") == "taken")
+    }
+
+    @Test func `an origin is compared as a browser writes it`() throws {
+        let origins = try Self.read("--cors=https://A.example:443,http://b.example:81").origins
+        #expect(origins.names("https://a.example") && origins.names("http://b.example:81"))
+        #expect(!origins.names("http://a.example") && !origins.names("http://b.example"))
+        #expect(try Self.read("--cors=").origins.refusal(of: "https://a.example") != nil)
+        for wrong in ["a.example", "null", "https://a.example/", "https://*.example"] {
+            #expect(Self.sentence("--cors=\(wrong)").hasPrefix("--cors takes"), "\(wrong)")
+        }
     }
 
     static let remarks = [

@@ -37,7 +37,9 @@ struct FeatureGates {
     ]
 
     /// The features that `ternd` implements.
-    private static let effective = ["CompactHashCheck", "InitialCorruptCheck"]
+    private static let effective = [
+        "CompactHashCheck", "InitialCorruptCheck", "LeaseCheckpoint", "LeaseCheckpointPersist",
+    ]
 
     struct State: Equatable, Sendable {
         let name: String
@@ -47,13 +49,11 @@ struct FeatureGates {
 
     /// Every feature; one that has no effect here is off.
     static func states(in values: FlagValues) -> [State] {
-        let gates = FeatureGates(values["feature-gates"])
-        return (values.compatibility == .v37 ? self.from37 : self.from36).map { gate in
-            let isWanted = gates.isOn(gate.name) ?? gate.oldFlag.map(values.boolean) ?? false
-            return State(
+        (values.compatibility == .v37 ? self.from37 : self.from36).map { gate in
+            State(
                 name: gate.name,
                 stage: gate.isBeta ? "BETA" : "ALPHA",
-                isOn: isWanted && self.effective.contains(gate.name)
+                isOn: values.hasFeature(gate.name) && self.effective.contains(gate.name)
             )
         }
     }
@@ -63,6 +63,10 @@ struct FeatureGates {
 
     static func gate(insteadOf flag: String) -> String? {
         self.all.first { $0.oldFlag == flag }?.name
+    }
+
+    fileprivate static func oldFlag(of gate: String) -> String? {
+        self.all.first { $0.name == gate }?.oldFlag
     }
 
     private var switched: [String: Bool] = [:]
@@ -86,7 +90,7 @@ struct FeatureGates {
     func names(_ gate: String) -> Bool { self.switched[gate] != nil }
 
     /// Whether a feature is on, by its own switch or its stage's; nil when neither was touched.
-    func isOn(_ gate: String) -> Bool? {
+    fileprivate func isOn(_ gate: String) -> Bool? {
         let isBeta = Self.all.contains { $0.name == gate && $0.isBeta }
         return self.switched[gate] ?? self.switched[isBeta ? "AllBeta" : "AllAlpha"]
     }
@@ -108,5 +112,13 @@ struct FeatureGates {
             let halves = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             return (String(halves[0]).trimmed, halves.count == 2 ? String(halves[1]).trimmed : nil)
         }
+    }
+}
+
+extension FlagValues {
+    /// Whether a feature is asked for, by its gate or else by the flag that came before it.
+    func hasFeature(_ gate: String) -> Bool {
+        FeatureGates(self["feature-gates"]).isOn(gate)
+            ?? FeatureGates.oldFlag(of: gate).map(self.boolean) ?? false
     }
 }

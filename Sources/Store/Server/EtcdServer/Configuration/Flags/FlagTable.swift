@@ -383,7 +383,7 @@ enum FlagTable {
         Flag("cipher-suites", .list, "", "TLS 1.2 cipher suites, by their Go names."),
         Flag("tls-min-version", .text, "TLS1.2", "Minimum TLS version: TLS1.2, TLS1.3."),
         Flag("tls-max-version", .text, "", "Maximum TLS version: TLS1.2, TLS1.3."),
-        Flag("cors", .urls, "*", "Allowed origins for cross-origin HTTP requests (CORS)."),
+        Flag("cors", .list, "", "Origins whose web pages may send requests, or * for all."),
         Flag("host-whitelist", .list, "*", "Allowed host names in HTTP requests."),
     ]
 
@@ -593,15 +593,13 @@ enum FlagTable {
                 "experimental-enable-lease-checkpoint",
                 .boolean,
                 "false",
-                "Enable lease checkpoints.",
-                .notYet
+                "Record the remaining TTL of leases every 5 minutes."
             ),
             Flag(
                 "experimental-enable-lease-checkpoint-persist",
                 .boolean,
                 "false",
-                "Persist lease checkpoints.",
-                .notYet
+                "Persist lease checkpoints, which ternd always does."
             ),
             Flag(
                 "experimental-txn-mode-write-with-shared-buffer",

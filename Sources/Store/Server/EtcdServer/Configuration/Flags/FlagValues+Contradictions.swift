@@ -45,13 +45,7 @@ extension FlagValues {
     }
 
     private func checkFeatures() throws(ProgramError) {
-        let gates = FeatureGates(self["feature-gates"])
-        let checkpoints =
-            gates.isOn("LeaseCheckpoint") ?? self.boolean("experimental-enable-lease-checkpoint")
-        let persists =
-            gates.isOn("LeaseCheckpointPersist")
-            ?? self.boolean("experimental-enable-lease-checkpoint-persist")
-        if persists, !checkpoints {
+        if self.hasFeature("LeaseCheckpointPersist"), !self.hasFeature("LeaseCheckpoint") {
             throw ProgramError(
                 "enabling feature gate LeaseCheckpointPersist requires enabling feature gate"
                     + " LeaseCheckpoint"

@@ -467,6 +467,8 @@ struct MemberStart {
         let heartbeats = 3 * configuration.electionTicks / 2
         let shortest = heartbeats * configuration.heartbeatMilliseconds
         options.leaseTTLMin = Int64((shortest + 999) / 1_000)
+        let checkpoints = configuration.leaseCheckpointInterval
+        options.leaseCheckpointTicks = checkpoints == 0 ? 0 : timing.ticks(nanoseconds: checkpoints)
         options.watchFragmentBytes = configuration.requestBytesMax
         options.watchProgressTicks = timing.ticks(nanoseconds: configuration.watchProgressInterval)
         let downgradeCheck = configuration.downgradeCheckInterval

@@ -1,7 +1,6 @@
 import Basics
 import HTTP
 import NIOHTTP1
-import StoreBasics
 
 extension HTTPRequest {
     var asksForWebSocket: Bool {
@@ -20,19 +19,14 @@ extension Gateway {
         _ reply: HTTPReply,
         _ open: @escaping (HTTPHeaders, any ResponseWriter) -> any HTTPReader
     ) {
-        let foreignOrigin = self.foreignOrigin(of: request)
-        // Browsers do not apply CORS to WebSockets, so the server has to.
-        if let foreignOrigin, self.member.configuration.origins != nil {
-            let sentence = "the origin \(GoValue.quoted(foreignOrigin)) is not allowed by --cors"
-            return reply.send(.text(403, sentence))
-        }
+        let mayUseCookie = request.origin.map(self.member.configuration.origins.names) ?? true
         // A browser can set no header but the subprotocols, and adds its cookies for any page.
         let subprotocols = request.headers[canonicalForm: "Sec-WebSocket-Protocol"]
         let isBearer = subprotocols.first == "Bearer"
         var headers = request.headers
         if isBearer, subprotocols.count > 1 {
             headers.replaceOrAdd(name: "Authorization", value: String(subprotocols[1]))
-        } else if foreignOrigin == nil, !headers.contains(name: "Authorization"),
+        } else if mayUseCookie, !headers.contains(name: "Authorization"),
             let token = Self.cookie("token", in: headers)
         {
             headers.add(name: "Authorization", value: token)
@@ -41,15 +35,6 @@ extension Gateway {
             headers: isBearer ? ["Sec-WebSocket-Protocol": "Bearer"] : [:],
             frameBytesMax: self.textBytesMax
         ) { [headers] in open(headers, $0) }
-    }
-
-    /// The request's origin, unless `--cors` names it or it is this server, as libraries often claim.
-    private func foreignOrigin(of request: HTTPRequest) -> String? {
-        guard let origin = request.headers.first(name: "Origin"),
-            self.member.configuration.origins?.contains(origin) != true
-        else { return nil }
-        let host = request.headers.first(name: "Host") ?? ""
-        return origin.lowercased().hasSuffix("://\(host.lowercased())") ? nil : origin
     }
 
     private static func cookie(_ name: String, in headers: HTTPHeaders) -> String? {

@@ -23,11 +23,16 @@ struct ClientRouter {
         if let refusal = self.refusal(ofHost: request.headers.first(name: "Host") ?? "") {
             return BodilessReader { reply.send(refusal) }
         }
-        reply.headers = self.permission(for: request.headers.first(name: "Origin"))
+        let (origin, origins) = (request.origin, self.member.configuration.origins)
+        if let refusal = origins.refusal(of: origin) {
+            return BodilessReader { reply.send(.text(403, refusal)) }
+        }
+        reply.headers = self.permission(for: origin)
         // Load balancers ask so whether anybody is there, and browsers whether they may ask.
         if request.method == .OPTIONS { return BodilessReader { reply.send(.empty(200)) } }
         if self.member.configuration.servesV2, request.path.hasPrefix("/v2/") {
-            return self.serveV2(request, reply)
+            let commonName = origin.map(origins.names) == false ? nil : self.commonName
+            return self.member.serve(reply) { V2Exchange($0, request, commonName: commonName, $1) }
         }
         return self.gateway?.serve(request, on: self.connection, reply)
             ?? self.member.serve(reply) { member, reply in
@@ -35,23 +40,6 @@ struct ClientRouter {
                     HTTPRoute.serve(request, of: HTTPRoute.clients, by: member, reply.send)
                 }
             }
-    }
-
-    /// Gives a page that `--cors` does not name no more than the gateway does.
-    ///
-    /// Any page may post a form, and its browser adds the user's certificate unasked.
-    private func serveV2(_ request: HTTPRequest, _ reply: HTTPReply) -> any HTTPReader {
-        func serve(as commonName: String?) -> any HTTPReader {
-            self.member.serve(reply) { V2Exchange($0, request, commonName: commonName, $1) }
-        }
-        guard let origin = request.headers.first(name: "Origin"),
-            self.member.configuration.origins?.contains(origin) != true
-        else { return serve(as: self.commonName) }
-        guard self.gateway != nil || request.method == .GET || request.method == .HEAD else {
-            let sentence = "the origin \(GoValue.quoted(origin)) is not allowed by --cors"
-            return BodilessReader { reply.send(.text(403, sentence)) }
-        }
-        return serve(as: nil)
     }
 
     /// A page may have its own name resolve to this member, and would then be of the same origin
@@ -65,10 +53,9 @@ struct ClientRouter {
         return .text(421, "the Host header \(GoValue.quoted(host)) is not in --host-whitelist")
     }
 
-    /// What tells a browser that a page may read the response (CORS).
+    /// What tells a browser that a page of an allowed origin may read the response (CORS).
     private func permission(for origin: String?) -> [(name: String, value: String)] {
-        let origins = self.member.configuration.origins
-        guard let allowed = origins == nil ? "*" : origins?.first(where: { $0 == origin }) else {
+        guard let allowed = self.member.configuration.origins.allowsAll ? "*" : origin else {
             return []
         }
         return [
@@ -77,4 +64,9 @@ struct ClientRouter {
             ("Access-Control-Allow-Origin", allowed),
         ]
     }
+}
+
+extension HTTPRequest {
+    /// The origin of the web page that sent it, if one did.
+    var origin: String? { self.headers.first(name: "Origin") }
 }
