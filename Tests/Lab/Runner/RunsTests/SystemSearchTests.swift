@@ -145,6 +145,28 @@ import Verdicts
         #expect(draws.contains { $0.count { $0 == "kill @all" } >= 3 })
     }
 
+    @Test func `some draws cut the power of the only member that two majorities share`() throws {
+        let draws = try self.draws(
+            promises: "failoverTime: 3s",
+            service: "members: 5, role: [cat]",
+            seeds: 100
+        )
+        var changes = 0
+        for steps in draws.map(\.steps) {
+            for index in steps.indices.dropLast(2) {
+                let (first, loss, second) = (steps[index], steps[index + 1], steps[index + 2])
+                let faults = [first.fault, loss.fault, second.fault]
+                guard faults.map(\.kind) == [.pause, .powerLoss, .pause],
+                    faults.map(\.targets.count) == [2, 1, 2],
+                    Set(faults.flatMap(\.targets)).count == 5
+                else { continue }
+                let ends = [first, loss].map { $0.at + ($0.duration ?? 0) }
+                if ends.allSatisfy({ second.at < $0 }) { changes += 1 }
+            }
+        }
+        #expect(changes >= 3)
+    }
+
     @Test func `a lone member gets no step that needs another`() throws {
         let draws = try self.draws(
             service: "members: 1, role: [cat], maintenance: {moveLeader: [cat]}"

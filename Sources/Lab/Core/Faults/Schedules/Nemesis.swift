@@ -51,6 +51,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
         case heldThread(CrashPoint)
         /// Faults of this kind take down the leader and later the others, and end at about the same time.
         case staggeredOutage(FaultKind)
+        /// One majority follows another, and the only member of both loses power between them.
+        case changingMajority
     }
 
     /// The files that only a defragmentation of etcd writes.

@@ -31,7 +31,27 @@ extension NemesisDrawing {
             guard let fault = self.fault(kind) else { return [] }
             return stride(from: 2 * failover, through: last - 5 * failover, by: Int(7 * failover))
                 .flatMap { self.outage(by: fault, at: $0, failover: failover) }
+        case .changingMajority:
+            return stride(from: failover / 2, through: last - 7 * failover, by: Int(8 * failover))
+                .flatMap { self.changeOfMajority(at: $0, failover: failover) }
         }
+    }
+
+    /// The second majority knows of the first one's last writes only from one member's disk.
+    private mutating func changeOfMajority(at start: Int64, failover: Int64) -> [ScheduledFault] {
+        let members = self.shuffledMembers().map(Target.member)
+        let minority = (members.count - 1) / 2
+        guard minority > 0, let powerLoss = self.fault(.powerLoss) else { return [] }
+        let quarter = failover / 4 / Self.millisecond * Self.millisecond
+        let start = start / Self.millisecond * Self.millisecond
+        let first = Fault.pause(.all).aimed(at: Array(members.prefix(minority)))
+        let second = Fault.pause(.all).aimed(at: Array(members.dropFirst(minority + 1)))
+        let ofBoth = powerLoss.aimed(at: [members[minority]])
+        return [
+            Self.optional(first, at: start, for: 14 * quarter),
+            Self.optional(ofBoth, at: start + 12 * quarter, for: 3 * quarter),
+            Self.optional(second, at: start + 13 * quarter, for: 15 * quarter),
+        ]
     }
 
     /// A thread is held for longer than the isolation of its member that follows.

@@ -315,7 +315,7 @@ struct NemesisDrawing {
         return kind.draw(&drawing)
     }
 
-    private mutating func shuffledMembers() -> [String] {
+    mutating func shuffledMembers() -> [String] {
         var shuffled = self.roster.members
         for index in shuffled.indices.dropLast() {
             shuffled.swapAt(index, index + self.random.below(shuffled.count - index))

@@ -184,6 +184,10 @@ extension ProcessFaultDriver {
         _ silence: Duration
     ) async -> ProbeResult {
         let answer = await self.version(of: member, within: silence)
+        // A thread stops only when it next gets a processor.
+        await pollUntil(within: silence, every: .milliseconds(2)) {
+            await self.units.condition(of: process) != .running
+        }
         let condition = await self.units.condition(of: process)
         let isMember = await self.injector.service(member) == nil
         if !isMember { self.stoppedThreads[member] = StoppedThreads(of: process.localProcesses) }

@@ -97,6 +97,10 @@ extension SwarmDrawing {
         let crashes = [FaultKind.kill, .powerLoss].filter(possible.contains)
         if self.random.chance(0.12), canElect, !self.mayLackFiles, !crashes.isEmpty {
             nemesis.pattern = .staggeredOutage(self.one(of: crashes))
+        } else if self.random.chance(0.14), canElect,
+            [FaultKind.powerLoss, .pause].allSatisfy(possible.contains)
+        {
+            nemesis.pattern = .changingMajority
         } else if self.random.chance(0.15), canElect,
             [FaultKind.slow, .pause].allSatisfy(possible.contains)
         {
