@@ -233,7 +233,7 @@ def watch_response(response: bytes) -> tuple[dict[int, Any], list[bytes]]:
 
 
 class Watcher:
-    """The watches on one stream. One that is told of a compaction starts again after it."""
+    """The watches on one stream. One that is told of a compaction starts again after it, and an ended stream resumes."""
 
     def __init__(self, client: Client, group: Group) -> None:
         self.client, self.trial, self.group = client, client.trial, group
@@ -242,9 +242,23 @@ class Watcher:
         self.ids = itertools.count(1)
         # The put that is due, by watch ID.
         self.due: dict[int, int] = {}
-        self.call = client.connection.begin("/etcdserverpb.Watch/Watch", self.create(self.trial.revision), False)
-        for _ in range(group.calls - 1):
-            client.connection.send(self.call, self.create(self.trial.revision))
+        self.call = self.begin([self.trial.revision] * group.calls)
+
+    def begin(self, after_revisions: list[int]) -> Call:
+        first, *others = map(self.create, after_revisions)
+        call = self.client.connection.begin("/etcdserverpb.Watch/Watch", first, False)
+        for request in others:
+            self.client.connection.send(call, request)
+        return call
+
+    def resume(self) -> None:
+        """Only a stream that stalled may be ended. Its watches go on from their last events, as etcd's clients do."""
+        if not self.client.may_have_stalled(self.began):
+            raise CheckFailed(f"the stream of a {self.client.name} was ended, although it kept reading")
+        reached = [self.history.revisions[:due][-1] for due in self.due.values()]
+        self.due.clear()
+        self.call = self.begin(reached)
+        self.trial.counts["resumed streams"] += 1
 
     def create(self, after_revision: int) -> bytes:
         watch_id = next(self.ids)
@@ -257,7 +271,8 @@ class Watcher:
             while self.call.messages:
                 self.take(self.call.messages.popleft())
             if self.call.has_ended:
-                raise CheckFailed(f"the stream of a {self.client.name} was ended")
+                self.resume()
+                received, heard_at = 0, self.trial.now
             is_up_to_date = min(self.due.values()) >= len(self.history.revisions)
             if is_up_to_date and not self.trial.is_writing:
                 return
