@@ -202,6 +202,8 @@ struct ProcessControl {
     }
 
     /// Otherwise the next start of a stopped cluster would give all members the flags with which one has failed.
+    ///
+    /// Only flags and variables go back. Other new settings stay in the record.
     private func revertRecord() async throws {
         guard let former = self.directory.cachedRecord?.former,
             let reverted = try self.directory.cluster()?.withFlags(of: former)

@@ -6,6 +6,8 @@ struct LogSegment {
     let text: SeekableFile
     private let times: SeekableFile
     /// Zero if the times are missing or of an unknown version.
+    ///
+    /// An incomplete last record is ignored.
     let recordCount: Int
 
     init(path: String) {
@@ -17,7 +19,7 @@ struct LogSegment {
             isKnown ? (self.times.size - header.count) / ArrivalFormat.recordBytes : 0
     }
 
-    /// The arrival of the line that begins at an offset.
+    /// The arrival of the line that begins at an offset; nil before the first record.
     func time(at offset: Int) -> Int64? {
         self.firstIndex { $0.offset > offset }.flatMap { self.record($0 - 1)?.time }
     }

@@ -275,6 +275,7 @@ package struct Leaderships: LeaderEvidence {
         }
         guard let waiting else { return nil }
         let responses = recent.filter { $0.call == lastCall && $0.outcome == .ok }.map(\.ret)
+        // Its followers would have given up sooner if the silence were older than their patience.
         let start = responses.reduce(max(waiting.call, time - patience), max)
         // Followers wait for an election timeout, so a much shorter silence is only latency.
         return time - start > patience / 4 ? start : nil

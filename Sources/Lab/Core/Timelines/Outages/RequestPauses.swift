@@ -71,6 +71,7 @@ struct RequestPauses {
         let resolution = short.filter { $0.upperBound > gap.upperBound - self.floor }
             .map(self.counted).reduce(History.canaryInterval, max)
         let end = max(firstRequest, gap.upperBound - resolution)..<gap.upperBound
+        // A member may still have served until its first request, so an unusual wait for it is unknown time.
         let first = short.filter {
             $0.lowerBound <= gap.lowerBound + 1 && $0.count > LoadRequests.ordinaryPauseMax
         }

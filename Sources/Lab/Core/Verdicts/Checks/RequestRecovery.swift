@@ -24,6 +24,7 @@ package struct RequestRecovery {
 
         /// Whether the lab has seen it fail since the last heal while other requests succeeded.
         package var hasFailed: Bool { self.failures > 0 }
+        /// A kind that already failed before the first fault needs more failures in a row.
         fileprivate var isBroken: Bool { self.failures >= 5 + 3 * self.usualFailures }
     }
 

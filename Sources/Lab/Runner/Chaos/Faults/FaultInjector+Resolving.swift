@@ -35,6 +35,7 @@ extension FaultInjector {
                 }
                 let action = await driver.widen(try resolver.action(of: fault))
                 // Nearly every link fault touches a slow member, whose links exist before it is ready.
+                // So an optional one does not wait for a member that is starting.
                 let sources = action.links.map { "\($0.source)" }
                     .filter { !isOptional || self.member($0) == nil }
                 for name in action.members + sources

@@ -41,6 +41,7 @@ extension SwarmDrawing {
         if self.random.chance(0.4), possible.contains(.slow), hasPeers, !changesCluster {
             nemesis.network = .reordered
         }
+        // Until a system has given digests, changes of leader let clients see more members' data.
         nemesis.rotatesLeader =
             !cluster.hasEtcdAPI && !self.memory.hasDigests && possible.contains(.pause)
             && !cluster.lacks.contains(.leader) && hasPeers

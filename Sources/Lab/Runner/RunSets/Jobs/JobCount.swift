@@ -44,6 +44,7 @@ package struct JobCount: Sendable {
         self.room = max(self.processors, running + change)
     }
 
+    /// A late run lowers the number by a quarter, and each round of punctual runs raises the ceiling by one.
     package mutating func noteRun(wasLate: Bool) {
         guard !self.isFixed else { return }
         if self.outdatedRuns > 0 {

@@ -2,6 +2,7 @@
 ///
 /// It has one register, which starts as nil. A value is any text, and a compare-and-set that fails
 /// without an error has found another value.
+/// Such a log is recognised by `jepsen.util - ` and that single register.
 struct EarlyEtcdLog {
     private var history = History(importing: "register")
     /// The position of each process's open operation.

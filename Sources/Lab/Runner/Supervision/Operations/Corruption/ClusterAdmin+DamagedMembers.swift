@@ -30,7 +30,7 @@ extension ClusterAdmin {
             case .started: isExitRequested = false
             case .killed, .stopping: isExitRequested = true
             case .exited where !isExitRequested && event.time > lastAttemptEnd:
-                // A replacement that fails has a record of its own.
+                // A replacement that fails has a record of its own, and is tried again at the next exit.
                 try? await self.replaceCrashed(member)
                 lastAttemptEnd = MonotonicClock.now()
             default: break

@@ -114,6 +114,9 @@ extension ServiceAdmin {
     }
 
     /// Keeps what the member wrote before its refusal if it can, since that may have been acknowledged.
+    ///
+    /// All earlier files go back if it has changed the damaged file, has deleted or shortened another,
+    /// or refuses again with the intact file.
     private func undoDamage(
         of member: ResolvedMember,
         to corrupted: String?,
