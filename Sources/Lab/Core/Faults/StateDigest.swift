@@ -5,7 +5,7 @@ package struct StateDigest: Codable, Hashable, Sendable {
     package var position: Int64
     package var digest: String
 
-    /// False for position 0, at which all members agree before they have applied anything.
+    /// False for position 0, at which a member has applied nothing, and may give any digest.
     package var coversEntries: Bool { self.position > 0 }
 
     package init(member: String, service: String, position: Int64, digest: String) {

@@ -65,4 +65,16 @@ import Verdicts
             #expect(result.status == .holds && !result.isApplicable)
         }
     }
+
+    @Test func `digests at position 0 may differ`() {
+        #expect(
+            self.status(
+                ("a1", 0, "p"),
+                ("a2", 0, "q"),
+                ("a1", 64, "x"),
+                ("a2", 64, "x"),
+                ("a1", 0, "r")
+            ) == .holds
+        )
+    }
 }

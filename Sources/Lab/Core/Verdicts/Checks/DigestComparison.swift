@@ -24,14 +24,14 @@ package struct DigestComparison: Sendable {
     private var reporters: [String: Set<String>] = [:]
     /// Those with a digest that was compared with another member's.
     private(set) var compared: Set<String> = []
+    /// Whether no member has reported a digest, not even for position 0.
+    private(set) var isEmpty = true
 
     package init() {}
 
     init(of history: History) {
         for (time, state) in history.events(of: StateDigest.self) { self.take(state, at: time) }
     }
-
-    var isEmpty: Bool { self.firstReports.isEmpty }
 
     /// Whether several members of one service have reported a position above 0.
     var hasPeers: Bool { self.reporters.values.contains { $0.count > 1 } }
@@ -40,14 +40,16 @@ package struct DigestComparison: Sendable {
     var sharedCount: Int { self.sharedPlaces.count }
 
     package mutating func take(_ state: StateDigest, at time: Int64) {
+        self.isEmpty = false
+        guard state.coversEntries else { return }
         let place = Place(service: state.service, position: state.position)
         let report = Report(state: state, time: time)
-        if state.coversEntries { self.reporters[state.service, default: []].insert(state.member) }
+        self.reporters[state.service, default: []].insert(state.member)
         guard let first = self.firstReports[place] else {
             self.firstReports[place] = report
             return
         }
-        if first.state.member != state.member, state.coversEntries {
+        if first.state.member != state.member {
             self.sharedPlaces.insert(place)
             self.compared.formUnion([first.state.member, state.member])
         }
