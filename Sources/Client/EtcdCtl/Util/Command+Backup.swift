@@ -61,6 +61,7 @@ extension Command {
             ("members", "Members", found.members),
             ("falseLearners", "False learners", found.falseLearners),
             ("unknownMembers", "Unknown members", found.unknownMembers),
+            ("v2Size", "V2 size", found.v2Bytes),
         ].map { ($0, $1, Int64($2)) }
         let alarms = found.alarms.joined(separator: " ")
         let table = Table(

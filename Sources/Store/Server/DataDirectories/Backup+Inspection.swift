@@ -1,6 +1,7 @@
 import EtcdAPI
 import MVCC
 import ReplicaCore
+import V2
 
 extension Backup {
     /// The state of a cluster that a backup records, without any key.
@@ -19,13 +20,16 @@ extension Backup {
         package let revision: Int64
         /// The revision of the last compaction; 0 if there was none.
         package let compactRevision: Int64
+        /// The approximate size of the v2 store; 0 if it has no keys, users or roles.
+        package let v2Bytes: Int
 
-        fileprivate init(_ rows: DatabaseRows) throws {
+        fileprivate init(_ rows: DatabaseRows, _ v2: V2Store?) throws {
             let cluster = try ClusterModel(rows: rows)
             self.bytes = rows.bytes
             self.bytesInUse = min(rows.bytes, try rows.defragmentedBytes())
             self.alarms = cluster.alarmNames
             self.members = cluster.members.count
+            self.v2Bytes = v2.map { $0.hasContent ? $0.bytes : 0 } ?? 0
             var store = rows
             self.revision = RevisionBump.latest(in: &store)
             self.compactRevision = RevisionBump.compacted(in: &store)
@@ -39,7 +43,7 @@ extension Backup {
 
     package func inspect() throws -> Inspection {
         if self.hasHash { try self.checkHash() }
-        return try Inspection(self.rows)
+        return try Inspection(self.rows, self.v2Store())
     }
 
     /// The names of the raised alarms, without reading the keys.

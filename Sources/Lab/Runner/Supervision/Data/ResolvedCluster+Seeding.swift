@@ -57,11 +57,9 @@ extension ResolvedCluster {
 
     /// Throws if the snapshot is unusable, or exceeds the quota even without its free space.
     private func inspect(_ snapshot: String) async throws -> SnapshotEvent {
-        let output = try await Self.usingSnapshot {
-            try await LocalFiles().run(
-                Ternctl.path(),
-                ["util", "snapshot", "inspect", snapshot, "--write-out", "json"]
-            )
+        let output = try await Self.usingSnapshot { try await Ternctl.inspect(snapshot) }
+        if let obstacle = try await self.v2Obstacle(inspect: { output }) {
+            throw ControlError(obstacle, exitCode: 64)
         }
         let inspection = try JSONDecoder().decode(SnapshotEvent.self, from: Data(output.utf8))
         if let problem = self.quotaProblem(ofDataBytes: Int(inspection.sizeInUse)) {

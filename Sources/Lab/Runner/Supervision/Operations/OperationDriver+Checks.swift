@@ -126,8 +126,7 @@ extension OperationDriver {
             throw FaultNotReady("the timer has not taken a backup yet")
         case .restore(Fault.latestBackup, _) where !self.admin.isOwnedByRun && !self.isForced:
             if let objection = BackupHealth.objectionToLatest(of: cluster) { return objection }
-            return await self.admin.isBackup(Fault.latestBackup)
-                ? nil : "the file is not a backup, or is corrupt"
+            return try await self.problem(restoring: Fault.latestBackup, in: cluster)
         case .backup(let file):
             return try await self.problem(writing: file, in: cluster)
         case .restore(let file, _):
@@ -135,7 +134,7 @@ extension OperationDriver {
             let path = self.admin.path(ofBackup: file)
             if Files.isDirectory(path) { return "\(path) is a directory" }
             guard Files.isFile(path) else { return "there is no such file" }
-            return await self.admin.isBackup(file) ? nil : "the file is not a backup, or is corrupt"
+            return try await self.problem(restoring: file, in: cluster)
         case .forceNewCluster:
             guard let survivor = cluster[names[0]], survivor.isLearner != true else {
                 return "\(names[0]) is a learner; choose a voter"
@@ -162,6 +161,19 @@ extension OperationDriver {
             .emptyDisk, .named:
             return nil
         }
+    }
+
+    private func problem(
+        restoring file: String,
+        in cluster: ResolvedCluster
+    ) async throws -> String? {
+        guard await self.admin.isBackup(file) else {
+            return "the file is not a backup, or is corrupt"
+        }
+        // A run restores only its own backups, and a further reading would count in the restore's time.
+        guard !self.admin.isOwnedByRun else { return nil }
+        let path = self.admin.path(ofBackup: file)
+        return try await cluster.v2Obstacle { try await Ternctl.inspect(path) }
     }
 
     private func problem(writing file: String, in cluster: ResolvedCluster) async throws -> String?

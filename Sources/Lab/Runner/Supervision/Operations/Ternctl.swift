@@ -14,6 +14,14 @@ enum Ternctl {
         return found
     }
 
+    /// The JSON that describes a snapshot.
+    static func inspect(_ snapshot: String) async throws -> String {
+        try await LocalFiles().run(
+            Self.path(),
+            ["util", "snapshot", "inspect", snapshot, "--write-out", "json"]
+        )
+    }
+
     /// Restores a snapshot into a member's data directory and, if there is a second one, its WAL directory.
     static func restore(
         _ arguments: [String],
