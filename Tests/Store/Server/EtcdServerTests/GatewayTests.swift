@@ -109,7 +109,8 @@ import Testing
     @Test func `a page of another origin follows a watch with fetch and with a WebSocket`()
         async throws
     {
-        let fixture = try await ternd()
+        // A file's origin is `null`, which only `*` allows.
+        let fixture = try await ternd(flags: ["--cors=*"])
         let member = fixture.members[0]
         let directory = try TemporaryDirectory()
         let page = """

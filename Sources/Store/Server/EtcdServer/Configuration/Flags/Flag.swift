@@ -94,7 +94,7 @@ struct Flag: Sendable {
             value == "auto" || Int(value).map(range.contains) == true
                 ? nil : "valid values: auto, \(range.lowerBound) to \(range.upperBound)"
         case .duration: GoValue.nanoseconds(value) == nil ? "parse error" : nil
-        case .urls: value.isEmpty || value == self.initial ? nil : MemberURL.list(value).refusal
+        case .urls: value.isEmpty ? nil : MemberURL.list(value).refusal
         case .choice(let words, let old):
             words.contains(value) || old.contains(value)
                 ? nil : "valid values: \(words.joined(separator: ", "))"
