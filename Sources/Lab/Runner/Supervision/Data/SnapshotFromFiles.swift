@@ -157,9 +157,9 @@ package struct SnapshotFromFiles {
         let wal = self.cluster.walDirectory(of: member).map { ["--wal-dir=\($0)"] } ?? []
         let command = ["ternctl", "util", "last-entry", "--data-dir=\(member.dataDirectory)"] + wal
         let place = member.remoteHost.map {
-            " on \($0), or on this machine with a copy of those files if \($0) has no ternctl"
+            " on \($0); if that host has no ternctl, run it here on a copy of the files"
         }
-        return "\(ShellWord.line(command)) says why\(place ?? "")"
+        return "to see why, run \(ShellWord.line(command))\(place ?? "")"
     }
 
     /// Returns the arguments that name the copy.

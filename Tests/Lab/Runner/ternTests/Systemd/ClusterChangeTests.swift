@@ -118,9 +118,9 @@ import Testing
                 cp --sparse=always "$wal" intact.wal
                 printf damage | dd of="$wal" bs=1 seek=40 conv=notrunc
                 exits 3 force-new-cluster @all --yes
-                tr -s ' \n' ' ' <out | grep -q 'log of n4 cannot be read.*/data/n4 .*force-new-cluster NAME'
+                tr -s ' \n' ' ' <out | grep -q 'log of n4 cannot be read.*/data/n4).*force-new-cluster NAME'
                 exits 3 force-new-cluster n5 --yes
-                tr -s ' \n' ' ' <out | grep -q 'log of n4 cannot be read.*/data/n4 .*force-new-cluster n5 --force'
+                tr -s ' \n' ' ' <out | grep -q 'log of n4 cannot be read.*/data/n4).*force-new-cluster n5 --force'
                 cp intact.wal "$wal"
 
                 exits 0 status
