@@ -124,10 +124,15 @@ final class WatchStream: StreamHandler {
     }
 
     func becameWritable() {
-        guard self.isPaused, let share = self.share else { return }
+        // A message may have filled the port again while this call was on its way.
+        guard self.isPaused, self.stream.isWritable else { return }
         (self.isPaused, self.unsentBytes) = (false, 0)
-        self.member.budget.empty(share)
+        self.emptyShare()
         self.updateBlocking()
+    }
+
+    func emptyShare() {
+        if let share = self.share { self.member.budget.empty(share) }
     }
 
     private func updateBlocking() {

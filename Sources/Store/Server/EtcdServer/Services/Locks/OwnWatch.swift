@@ -32,7 +32,7 @@ final class OwnWatch: StreamOutlet {
     /// Nothing is told afterwards.
     func cancel() {
         // Its reader outlives it, and would keep its part of the budget.
-        self.stream?.becameWritable()
+        self.stream?.emptyShare()
         self.stream?.closed(nil)
         self.stream = nil
         self.told = nil
