@@ -71,7 +71,7 @@ class HTTP2Handler: ChannelInboundHandler {
     /// The channel reports a change of its writability from within a write.
     final var isHandingOver = false
     final var closesAfterFlush = false
-    /// Whether the peer is left to close, because closing would discard output that it has yet to read.
+    /// Whether to wait for the peer to close, because closing first could discard output that it has not read.
     final var lingers = false
     /// Bytes handed to the channel since the connection began.
     final var handedBytes = 0

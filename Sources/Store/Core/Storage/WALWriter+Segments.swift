@@ -57,8 +57,8 @@ extension WALWriter {
 
     /// A quarter of what was written since the start, up to the full size.
     ///
-    /// Zeroing a full segment takes a tenth of a second, and a restart reads the unused part again.
-    /// Both thus stay in proportion to the member's work.
+    /// Zeroing a full segment takes a tenth of a second, and a restart reads its unused zeros again.
+    /// Small segments keep both costs in proportion to what the member writes.
     private var nextBytes: Int {
         let units = max(1, self.writtenBytes / 4 / Self.segmentBytesFirst)
         return min(self.segmentBytes, units * Self.segmentBytesFirst)

@@ -137,7 +137,7 @@ extension Member {
     }
 
     /// Calls `resume` when no compaction is under way, and keeps clients from delaying that.
-    func finishCompaction(then resume: @escaping () -> Void) {
+    func awaitCompaction(then resume: @escaping () -> Void) {
         guard self.core.keyspace.isCompacting else { return resume() }
         self.slowClients.defragmentations.append((MonotonicClock.now(), resume))
     }

@@ -151,8 +151,8 @@ package final class ResponseBudget {
 
     /// Calls `resume` when a read whose client has taken its last chunk may build another of that size.
     ///
-    /// In a full pool it gives up its room once its turn is over, or when chunks have grown far beyond the
-    /// pool. A sorted read cannot, because only its end frees what it keeps.
+    /// In a full pool it gives up its room once its turn is over, or at once if the pool is exceeded by a
+    /// third. A sorted read keeps its room, because only its end frees what it sorts.
     package func awaitNextChunk(
         _ share: ResponseShare,
         at now: Int64,

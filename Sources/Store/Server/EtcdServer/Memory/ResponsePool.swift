@@ -37,7 +37,7 @@ final class ResponsePool {
     private func hasRoom(in account: ResponseAccount) -> Bool {
         if account.isStreaming { return self.room > 0 }
         let held = self.accounts[account] ?? 0
-        // These never wait for other connections.
+        // Small reads and writes never wait for other connections.
         let isUrgent = account.kind == .smallRead || account.kind == .write
         return 4 * held < self.room || isUrgent && held < ResponseBudget.smallBytesMax
     }

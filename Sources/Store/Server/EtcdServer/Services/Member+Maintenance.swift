@@ -25,7 +25,7 @@ extension Member {
         // The barrier checks the caller's rights, before any reader is given up for it.
         self.ask(.commitBarrier, by: caller) { outcome in
             if case .failed(let error) = outcome { return done(self.status(error)) }
-            self.finishCompaction { self.defragmentNow(by: caller, done) }
+            self.awaitCompaction { self.defragmentNow(by: caller, done) }
         }
     }
 
