@@ -41,15 +41,15 @@ extension NemesisDrawing {
     private mutating func changeOfMajority(at start: Int64, failover: Int64) -> [ScheduledFault] {
         let members = self.shuffledMembers().map(Target.member)
         let minority = (members.count - 1) / 2
-        guard minority > 0, let powerLoss = self.fault(.powerLoss) else { return [] }
+        guard minority > 0 else { return [] }
         let quarter = failover / 4 / Self.millisecond * Self.millisecond
         let start = start / Self.millisecond * Self.millisecond
         let first = Fault.pause(.all).aimed(at: Array(members.prefix(minority)))
         let second = Fault.pause(.all).aimed(at: Array(members.dropFirst(minority + 1)))
-        let ofBoth = powerLoss.aimed(at: [members[minority]])
+        let loss = Fault(.powerLoss, DiskFault(.powerLoss, [members[minority]], dropsAll: true))
         return [
             Self.optional(first, at: start, for: 14 * quarter),
-            Self.optional(ofBoth, at: start + 12 * quarter, for: 3 * quarter),
+            Self.optional(loss, at: start + 12 * quarter, for: 3 * quarter),
             Self.optional(second, at: start + 13 * quarter, for: 15 * quarter),
         ]
     }
