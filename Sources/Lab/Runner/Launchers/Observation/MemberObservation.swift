@@ -33,6 +33,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     var process: Int32?
     /// The digest that came with its role.
     var digest: StateDigest?
+    /// The malformed answer that came in place of its role, as a sentence without its first word, "the".
+    package var clientDefect: String?
 
     package static func unreachable(
         _ member: String,

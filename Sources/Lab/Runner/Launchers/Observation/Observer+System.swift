@@ -41,11 +41,7 @@ extension ProcessLauncher {
         let deadline = ContinuousClock.now + Self.roleLimit
         let output: RoleAnswer?
         do { output = try await self.role(of: member, in: group, within: Self.roleLimit) } catch {
-            return .unreachable(
-                member.name,
-                "its client does not report its role",
-                isRefused: false
-            )
+            return MemberObservation(member: member.name, clientError: error)
         }
         guard self.members[member.name]?.child === child else {
             return .unreachable(member.name, "its process has ended", isRefused: true)

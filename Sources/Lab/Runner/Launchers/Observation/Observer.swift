@@ -72,6 +72,7 @@ package final class Observer: Sendable {
     private let shardedServices: Set<String>
     private let claimBroadcast = Broadcast<ClaimTracker.Report>()
     private let digestBroadcast = Broadcast<(StateDigest, time: Int64)>()
+    private let defectBroadcast = Broadcast<(member: String, defect: String)>()
     private let state: Mutex<State>
     private let broadcast = Broadcast<LeaderChange>()
     private let catchUpBroadcast = Broadcast<CatchUp>()
@@ -170,6 +171,7 @@ package final class Observer: Sendable {
         for task in tasks { await task.value }
         self.claimBroadcast.finish()
         self.digestBroadcast.finish()
+        self.defectBroadcast.finish()
         self.catchUpBroadcast.finish()
         self.broadcast.finish()
     }
@@ -219,6 +221,11 @@ package final class Observer: Sendable {
         self.digestBroadcast.listen()
     }
 
+    /// The `clientDefect` of each poll from now on.
+    package func clientDefects() -> AsyncStream<(member: String, defect: String)> {
+        self.defectBroadcast.listen()
+    }
+
     /// The leader of a service of a system; nil if it has none.
     package func leader(of service: String) -> String? {
         self.state.withLock {
@@ -232,6 +239,9 @@ package final class Observer: Sendable {
     }
 
     private func take(_ observation: MemberObservation, askedAt start: Int64) {
+        if let defect = observation.clientDefect {
+            self.defectBroadcast.send((member: observation.member, defect: defect))
+        }
         self.trackLeader(observation, askedAt: start)
         if self.state.withLock({ Self.hasCaughtUp(observation, &$0) }) {
             self.catchUpBroadcast.send(CatchUp(time: observation.time, member: observation.member))

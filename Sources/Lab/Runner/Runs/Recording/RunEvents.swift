@@ -24,6 +24,8 @@ actor RunEvents {
     private var failures: [String: Int] = [:]
     private var lives = ProcessLives()
     private var digests = DigestComparison()
+    /// Whether a malformed answer to `role` is recorded; every poll may repeat it.
+    private var hasClientDefect = false
     /// Whether the run is over, and its cluster is being shut down.
     private var isTearingDown = false
     private var recorded: [Int: FaultRecord] = [:]
@@ -102,6 +104,9 @@ actor RunEvents {
             self.recorder.record(polls)
         case .digest(let digest, let time):
             self.take(digest, at: time - self.recorder.clock.origin)
+        case .clientDefect(let defect, _):
+            if !self.hasClientDefect { self.recorder.doubt(.environment, "The \(defect)") }
+            self.hasClientDefect = true
         case .fault(let record): self.take(record)
         case .caughtUp(let catchUp):
             let time = catchUp.time - self.recorder.clock.origin

@@ -261,18 +261,17 @@ struct SystemTarget: LoadTarget {
         return nil
     }
 
-    /// The answers of the members that claim to lead.
-    private func claims() async throws -> [MemberObservation] {
-        let answers = try await self.supervision.client.status().members.compactMap(\.observation)
-        return answers.filter { $0.role.map(RoleTracker.isLeader) ?? false }
+    /// The last answer of each member.
+    private func answers() async throws -> [MemberObservation] {
+        try await self.supervision.client.status().members.compactMap(\.observation)
     }
 
     private func requireTerm() async throws {
         var lacking: String?
         let members = self.system.groups.filter { $0.reportsTerms ?? false }.flatMap(\.names)
         try await pollUntil(within: .seconds(3)) {
-            lacking = try await self.claims().first {
-                $0.systemTerm == nil && members.contains($0.member)
+            lacking = try await self.answers().first {
+                $0.hasLeaderRole && $0.systemTerm == nil && members.contains($0.member)
             }?.member
             return lacking == nil
         }
@@ -282,18 +281,16 @@ struct SystemTarget: LoadTarget {
         )
     }
 
-    /// Several leaders before any fault may be those of shards; later they are a split brain.
     private func roleProblem(isBeforeLoad: Bool) async throws -> String? {
-        let claimants = try await self.claims().map(\.member)
+        let answers = try await self.answers()
         for (index, group) in self.system.groups.enumerated() where group.hasRoles {
-            let leaders = claimants.filter { self.cluster[$0]?.service == group.service.name }
-            let member = index == 0 ? "member" : "member of \(group.service.name)"
-            let claim = "\(member) has the role leader, primary or master"
-            if leaders.isEmpty { return "no \(claim)" }
-            guard leaders.count > 1, group.hasOneLeader else { continue }
-            let advice = "; if each leads a shard, give the service the key leaders: several"
-            return
-                "more than one \(claim) (\(leaders.joined(separator: ", "))\(isBeforeLoad ? advice : ""))"
+            let own = answers.filter { self.cluster[$0.member]?.service == group.service.name }
+            let problem = own.roleProblem(
+                noun: index == 0 ? "member" : "member of \(group.service.name)",
+                hasOneLeader: group.hasOneLeader,
+                isBeforeLoad: isBeforeLoad
+            )
+            if let problem { return problem }
         }
         return nil
     }

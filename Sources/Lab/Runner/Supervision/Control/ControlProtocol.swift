@@ -113,6 +113,8 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
     case failedPolls(FailedPolls)
     /// A member reports the digest of another position, at that time of the monotonic clock.
     case digest(StateDigest, time: Int64)
+    /// A poll of a member's role got a malformed answer; see `MemberObservation.clientDefect`.
+    case clientDefect(String, member: String)
     /// The members or their stores changed, at that time of the monotonic clock.
     case roster(ResolvedCluster, time: Int64)
     case restore(Restore)
@@ -120,7 +122,7 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
     /// Whether it is the result of a poll, of which there are too many for people to read.
     package var isFromPoll: Bool {
         switch self {
-        case .claim, .failedPolls, .digest: true
+        case .claim, .failedPolls, .digest, .clientDefect: true
         case .member, .service, .leader, .fault, .caughtUp, .roster, .restore: false
         }
     }

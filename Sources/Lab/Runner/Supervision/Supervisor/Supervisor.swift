@@ -213,6 +213,14 @@ actor Supervisor {
                 }
             }
         )
+        let defects = self.observer.clientDefects()
+        self.followers.append(
+            Task {
+                for await (member, defect) in defects {
+                    self.roster.announce(.clientDefect(defect, member: member))
+                }
+            }
+        )
         let claims = self.observer.claims()
         self.followers.append(
             Task {

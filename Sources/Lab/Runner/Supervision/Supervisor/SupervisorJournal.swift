@@ -62,6 +62,7 @@ extension SupervisorEvent {
             )
         case .digest(let state, _):
             return (state.member, "\(state.member) has applied position \(state.position)")
+        case .clientDefect(let defect, let member): return (member, "the \(defect)")
         case .roster(let cluster, _):
             return ("", "members: \(cluster.members.map(\.name).joined(separator: ", "))")
         case .restore(let restore): return ("", "restoring revision \(restore.revision)")
