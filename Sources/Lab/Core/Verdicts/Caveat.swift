@@ -16,6 +16,7 @@ package struct Caveat: Sendable, Hashable, Codable {
         package static let untestedFiles = Self(rawValue: "untestedFiles")
         package static let uncheckedIsolation = Self(rawValue: "uncheckedIsolation")
         package static let uncheckedFailover = Self(rawValue: "uncheckedFailover")
+        package static let uncomparedMembers = Self(rawValue: "uncomparedMembers")
         package static let partialJump = Self(rawValue: "partialJump")
         package static let partialDiskFault = Self(rawValue: "partialDiskFault")
         package static let suspectChecker = Self(rawValue: "suspectChecker")
@@ -61,6 +62,9 @@ extension Judgement {
             self.shortenedSteps,
             MappedFilesEvent.sentence(on: history).map {
                 Caveat(kind: .untestedFiles, sentence: $0)
+            },
+            DigestComparison(of: history).omission.map {
+                Caveat(kind: .uncomparedMembers, sentence: $0)
             },
             self.delayedStart,
             self.partialJump,

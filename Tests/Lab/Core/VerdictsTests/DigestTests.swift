@@ -3,13 +3,28 @@ import Faults
 import Histories
 import LabEvents
 import Testing
+import Timelines
 import Verdicts
 
 @Suite struct DigestTests {
     /// Each report is a member, whose service is its first letter, a position and a digest.
-    private func judgement(_ reports: [(String, Int64, String)]) -> Judgement {
+    private func judgement(
+        _ reports: [(String, Int64, String)],
+        rosters: [[String]] = []
+    ) -> Judgement {
         var history = History()
         history.header = [.init("system", "toy")]
+        history.events = rosters.map { names in
+            let entries = names.map {
+                RosterEvent.Entry(
+                    member: $0,
+                    isLearner: false,
+                    kind: String($0.prefix(1)),
+                    version: ""
+                )
+            }
+            return RosterEvent(entries: entries).event(at: 0)
+        }
         for (index, (member, position, digest)) in reports.enumerated() {
             let service = String(member.prefix(1))
             let state = StateDigest(
@@ -76,5 +91,30 @@ import Verdicts
                 ("a1", 0, "r")
             ) == .holds
         )
+    }
+
+    @Test func `a run names the members that it has not compared`() throws {
+        // a3 has other positions, a4 gives no digest, a5 is new, and the service b has no digests.
+        let first = ["a1", "a2", "a3", "a4", "b1", "b2"]
+        let judgement = self.judgement(
+            [("a1", 64, "x"), ("a2", 64, "x"), ("a3", 65, "y")],
+            rosters: [first, first + ["a5"]]
+        )
+        let sentence = "No digest of a3 or a4 or a5 was compared with another member's."
+        let result = try #require(judgement.results.first { $0.name == .digests })
+        #expect(result.status == .holds && result.sentence == sentence)
+        #expect(judgement.caveats.map(\.sentence) == [sentence])
+        #expect(
+            DigestComparison(of: judgement.course.history).coverage
+                == ["a1": true, "a2": true, "a3": false, "a4": false]
+        )
+    }
+
+    @Test func `a run that has compared all members names none`() {
+        let judgement = self.judgement(
+            [("a1", 64, "x"), ("a2", 64, "x")],
+            rosters: [["a1", "a2"]]
+        )
+        #expect(judgement.caveats.isEmpty)
     }
 }

@@ -19,9 +19,12 @@ struct DigestChecker: Checker {
                     + " such as multiples of 64."
             )
         }
-        return .met([
-            Evidence(self.comparison.sharedCount, "position"),
-            Evidence(self.comparison.compared.count, "member"),
-        ])
+        return .met(
+            [
+                Evidence(self.comparison.sharedCount, "position"),
+                Evidence(self.comparison.compared.count, "member"),
+            ],
+            note: self.comparison.omission ?? ""
+        )
     }
 }

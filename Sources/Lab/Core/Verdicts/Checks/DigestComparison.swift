@@ -26,10 +26,13 @@ package struct DigestComparison: Sendable {
     private(set) var compared: Set<String> = []
     /// Whether no member has reported a digest, not even for position 0.
     private(set) var isEmpty = true
+    /// The members at the start and after each change.
+    private var rosters: [[RosterEvent.Entry]] = []
 
     package init() {}
 
-    init(of history: History) {
+    package init(of history: History) {
+        self.rosters = history.events(of: RosterEvent.self).map(\.event.entries)
         for (time, state) in history.events(of: StateDigest.self) { self.take(state, at: time) }
     }
 
@@ -38,6 +41,32 @@ package struct DigestComparison: Sendable {
 
     /// The number of positions above 0 that several members have reported.
     var sharedCount: Int { self.sharedPlaces.count }
+
+    /// Names the members that a met check says nothing about; nil if there are none.
+    ///
+    /// That is no doubt, because a correct member may be down, new or behind for most of a run.
+    var omission: String? {
+        let names = self.peers(among: self.rosters.flatMap(\.self))
+            .filter { !self.compared.contains($0) }
+        guard !names.isEmpty, self.sharedCount > 0, !self.hasDifference else { return nil }
+        return "No digest of \(names.joined(separator: " or ")) was compared with another member's."
+    }
+
+    /// Whether each of the first members was compared, if its service gives digests.
+    ///
+    /// All runs of a search have these members, whereas an added one may have a short life in one run.
+    package var coverage: [String: Bool] {
+        let names = self.peers(among: self.rosters.first ?? [])
+        return Dictionary(uniqueKeysWithValues: names.map { ($0, self.compared.contains($0)) })
+    }
+
+    /// The members of the services that have several, of which one has reported a position above 0.
+    private func peers(among entries: [RosterEvent.Entry]) -> [String] {
+        let reporters = Set(self.reporters.values.joined())
+        return Dictionary(grouping: entries, by: \.kind).values.map { Set($0.map(\.member)) }
+            .filter { $0.count > 1 && !$0.isDisjoint(with: reporters) }
+            .reduce(into: Set<String>()) { $0.formUnion($1) }.sorted()
+    }
 
     package mutating func take(_ state: StateDigest, at time: Int64) {
         self.isEmpty = false

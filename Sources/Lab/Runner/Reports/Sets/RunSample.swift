@@ -116,6 +116,8 @@ package struct RunSample: Sendable, Codable {
     package var unloggedTexts: [String]?
     /// In a search, whether two instances acted on one resource; nil unless exclusivity was checked.
     package var hasSecondHolder: Bool?
+    /// In a search, whether a digest of each first member was compared; nil without digests.
+    package var comparedMembers: [String: Bool]?
     package var reproduce = ""
     package var experiment = ""
     package var cluster = ""

@@ -30,7 +30,7 @@ struct SearchReport: SetResult {
             self.set.isComplete && runs.count { $0.verdict == .inconclusive } * 10 <= runs.count
         return isDecided && self.findings.isEmpty && self.unconfirmedHangs.isEmpty
             && self.unloggedTexts.isEmpty
-            && !self.lacksSecondHolder
+            && !self.lacksSecondHolder && self.uncomparedMembers.isEmpty
             ? .holds : .inconclusive
     }
 
@@ -42,6 +42,13 @@ struct SearchReport: SetResult {
 
     private var lacksSecondHolder: Bool {
         Set(self.set.runs.compactMap(\.hasSecondHolder)) == [false]
+    }
+
+    /// The members whose digests no run has compared with another member's.
+    private var uncomparedMembers: [String] {
+        self.set.runs.compactMap(\.comparedMembers)
+            .reduce(into: [String: Bool]()) { all, run in all.merge(run) { $0 || $1 } }
+            .filter { !$0.value }.keys.sorted()
     }
 
     var reasons: [String] {
@@ -87,13 +94,19 @@ struct SearchReport: SetResult {
         if self.lacksSecondHolder {
             sentences.append("No run had a second holder, so exclusivity was not tested.")
         }
+        if !self.uncomparedMembers.isEmpty {
+            sentences.append(
+                "No run compared a digest of \(self.uncomparedMembers.joined(separator: " or ")) with another member's."
+                    + " Let all members report at shared positions."
+            )
+        }
         if self.set.planned > self.set.runs.count { sentences.append("It is unfinished.") }
         return sentences.compactMap(\.self)
     }
 
     /// Its counts of the faults that took effect and of the skipped steps say more than examples of these.
     var usualCaveats: Set<Caveat.Kind> {
-        [.omittedSteps, .idleSteps, .shortenedSteps, .uncheckedFailover]
+        [.omittedSteps, .idleSteps, .shortenedSteps, .uncheckedFailover, .uncomparedMembers]
     }
 
     var table: [String] { [] }

@@ -166,10 +166,13 @@ package struct Explorer: Sendable {
         if self.folder.earlier != nil {
             self.printer.say("resuming after \(Figures.quantity(finishedRuns, "run"))")
         }
-        if self.limits.shrinkTime > 0 || self.limits.replays > 0 {
-            self.printer.say(
-                "each finding then takes up to \(SpanText.print(self.limits.shrinkTime)) of shrinking and \(Figures.quantity(self.limits.replays, "replay"))"
-            )
+        let (time, replays) = (self.limits.shrinkTime, self.limits.replays)
+        let work = [
+            time > 0 ? "\(SpanText.print(time)) of shrinking" : nil,
+            replays > 0 ? Figures.quantity(replays, "replay") : nil,
+        ].compactMap(\.self)
+        if !work.isEmpty {
+            self.printer.say("each finding then takes up to \(work.joined(separator: " and "))")
         }
     }
 
@@ -264,6 +267,8 @@ package struct Explorer: Sendable {
             sample.directory == nil ? nil : try? RunFiles(path: child.path).report().judgement
         judgement.map(self.jobs.note)
         if let judgement { Self.setAsideSharedEvidence(of: judgement, in: &sample) }
+        let coverage = judgement.map { DigestComparison(of: $0.course.history).coverage }
+        if coverage?.isEmpty == false { sample.comparedMembers = coverage }
         let symptoms = Symptom.all(in: judgement, sample).filter { !$0.mayFollow }
         if Task.isCancelled, symptoms.isEmpty, sample.verdict == .inconclusive {
             try child.deleteFiles()
