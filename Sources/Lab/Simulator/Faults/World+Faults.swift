@@ -30,7 +30,8 @@ extension World {
         for kind in ChoreKind.allCases.indices where self.options.chores[kind] > 0 {
             self.planChore(kind)
         }
-        guard let nemesis = self.options.nemesis, !nemesis.choices.isEmpty else { return }
+        guard var nemesis = self.options.nemesis, !nemesis.choices.isEmpty else { return }
+        nemesis.startsFaultsUntilEnd = true
         let members = self.nodes.map(\.name)
         let schedule = nemesis.schedule(
             members: members,

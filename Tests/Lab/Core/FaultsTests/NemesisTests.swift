@@ -52,6 +52,24 @@ import Testing
         #expect(deepest == Self.nemesis.overlap)
     }
 
+    @Test func `the quiet end cuts no fault below its least length`() {
+        let nemesis = Nemesis(
+            choices: [Nemesis.Choice(.pause, weight: 1), Nemesis.Choice(.cut, weight: 1)],
+            interval: (2 * Self.second)...(3 * Self.second),
+            duration: Self.second...(2 * Self.second),
+            quiet: 2 * Self.second
+        )
+        // In the shorter run, only the least interval leaves time for a fault.
+        for length in [5 * Self.second, 10 * Self.second] {
+            for seed in UInt64(0)..<100 {
+                let steps = nemesis.schedule(members: Self.members, length: length, seed: seed)
+                    .steps
+                #expect(!steps.isEmpty)
+                #expect(steps.allSatisfy { nemesis.duration.contains($0.duration ?? 0) })
+            }
+        }
+    }
+
     @Test func `process faults never overlap each other`() {
         for seed in UInt64(0)..<200 {
             let steps = Self.nemesis.schedule(

@@ -109,6 +109,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
     package var endsWithStart = false
     /// In a sequence, a fault of this length on `@holder` lasts until the lease has expired instead.
     package var leaseLength: Int64?
+    /// Whether a fault may start too late for its least length, as the simulator's seeds expect.
+    package var startsFaultsUntilEnd = false
 
     public init(
         choices: [Choice],
@@ -131,6 +133,16 @@ public struct Nemesis: Codable, Hashable, Sendable {
         Choice(.split, weight: 1), Choice(.bridge, weight: 1), Choice(.ring, weight: 1),
         Choice(.clock, weight: 2),
     ]
+
+    /// The time that the shortest of its faults needs before the quiet end, in nanoseconds.
+    package var durationMin: Int64 {
+        self.choices.filter { $0.weight > 0 }
+            .map { $0.kind.sample?.isInstant == true ? 0 : self.durationMin(of: $0) }.min() ?? 0
+    }
+
+    func durationMin(of choice: Choice) -> Int64 {
+        self.startsFaultsUntilEnd ? 0 : (choice.duration ?? self.duration).lowerBound
+    }
 
     /// Makes it dense: a fault begins about once in a failover, and lasts for up to three.
     package mutating func pace(failover: Int64) {

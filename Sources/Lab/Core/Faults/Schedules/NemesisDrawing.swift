@@ -53,7 +53,7 @@ struct NemesisDrawing {
         let closing = self.rotation(until: end)
         let last = closing.first?.at ?? end
         var steps = opening + self.networkFault(until: last) + closing
-        var now = self.nemesis.start ?? self.draw(from: self.nemesis.interval)
+        var now = self.nemesis.start ?? self.firstTime(before: last)
         while now < last, !self.isComplete {
             self.active.removeAll { $0.end <= now }
             if now >= self.calmUntil,
@@ -66,6 +66,13 @@ struct NemesisDrawing {
             now += max(1_000_000, self.draw(from: self.nemesis.interval))
         }
         return steps
+    }
+
+    /// One interval, which in a short run is short enough to leave time for a fault.
+    private mutating func firstTime(before last: Int64) -> Int64 {
+        let time = self.draw(from: self.nemesis.interval)
+        guard time < last else { return time }
+        return max(self.nemesis.interval.lowerBound, min(time, last - self.nemesis.durationMin))
     }
 
     private var isComplete: Bool { self.drawn.count >= self.nemesis.stepsMax ?? .max }
@@ -169,7 +176,9 @@ struct NemesisDrawing {
         } else if self.mayEndQuorum, fault.canHitGroups, self.random.chance(0.2) {
             fault = fault.aimed(at: self.group())
         }
-        guard self.hasRoom(for: fault), self.allows(fault, self.drawn) else { return nil }
+        guard fault.isInstant || self.nemesis.durationMin(of: choice) <= last - now,
+            self.hasRoom(for: fault), self.allows(fault, self.drawn)
+        else { return nil }
         let failover = self.nemesis.failover ?? 0
         if choice.isDuringFaults == true {
             // The lab's checks before an operation take some time.
