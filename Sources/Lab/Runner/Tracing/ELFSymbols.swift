@@ -4,6 +4,10 @@ import Foundation
 package struct ELFSymbols: FunctionTable {
     package let all: [ProgramFunction]
 
+    package init(names: [String]) {
+        self.all = names.enumerated().map { ProgramFunction(name: $1, address: $0) }
+    }
+
     /// Nil for a stripped program; `loadAddress` is needed if it is position-independent.
     package init?(file: String, loadAddress: () throws -> Int = { 0 }) throws {
         let image = ELFImage(

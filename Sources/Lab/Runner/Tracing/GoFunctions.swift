@@ -96,12 +96,16 @@ package struct GoFunctions: FunctionTable {
 
     package var all: [ProgramFunction] { self.functions.values.flatMap(\.self) }
 
-    /// The functions whose names end with these components; `WAL.Save` also matches `(*WAL).Save`.
     package func matching(_ suffix: String) -> [ProgramFunction] {
+        Self.matching(suffix, among: self.functions[Self.key(suffix)] ?? [])
+    }
+
+    /// The functions whose names end with these components; `WAL.Save` also matches `(*WAL).Save`.
+    static func matching(_ suffix: String, among candidates: [ProgramFunction]) -> [ProgramFunction]
+    {
         func matches(_ name: String) -> Bool {
             name == suffix || name.hasSuffix(".\(suffix)") || name.hasSuffix("/\(suffix)")
         }
-        let candidates = self.functions[Self.key(suffix)] ?? []
         let exact = candidates.filter { matches($0.name) }
         return exact.isEmpty
             ? candidates.filter { matches($0.name.filter { !"(*)".contains($0) }) } : exact

@@ -110,11 +110,10 @@ struct CrashPointFinder: Sendable {
     }
 
     private func address(of name: String) throws -> Int {
-        let matches = try self.table().matching(name)
+        let table = try self.table()
+        let matches = table.matching(name)
         guard let match = matches.first else {
-            throw self.refusal(
-                "the program of \(self.member) has no such function, or it is inlined everywhere"
-            )
+            throw self.refusal("the program of \(self.member) \(table.absence(of: name))")
         }
         guard matches.count == 1 else {
             throw self.refusal(
