@@ -120,7 +120,8 @@ extension YAMLShape {
     ) -> [YAMLProblem] {
         guard !text.matches(string) else { return [] }
         let expectation = YAMLShape.text(text).expectation
-        return [YAMLProblem(position, "expected \(expectation), found \"\(string)\"")]
+        let guess = Suggestion.clause(for: string, in: text.words)
+        return [YAMLProblem(position, "expected \(expectation), found \"\(string)\"\(guess)")]
     }
 }
 

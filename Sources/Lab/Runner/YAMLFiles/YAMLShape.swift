@@ -36,11 +36,19 @@ package struct YAMLText: Sendable {
     package var pattern: String?
     /// What the pattern demands, as in "letters, digits, dots and dashes".
     package var rule: String?
+    /// All that it accepts, if that is a list of words.
+    private(set) var words: [String] = []
 
     package init(_ noun: String, pattern: String? = nil, rule: String? = nil) {
         self.noun = noun
         self.pattern = pattern
         self.rule = rule
+    }
+
+    /// One of these words, which must have no special meaning in a pattern.
+    package init(_ noun: String, words: [String]) {
+        self.init(noun, pattern: words.joined(separator: "|"), rule: words.joined(separator: ", "))
+        self.words = words
     }
 }
 

@@ -193,6 +193,23 @@ import Workloads
         #expect(problems.count == 1, "\(problems)")
     }
 
+    @Test func `a malformed condition is not also a missing one`() throws {
+        let step = "schedule: [{at: 1s, when: log became leader, fault: pause @trigger}]\n"
+        let problems = try Self.problems(Self.head + step)
+        #expect(problems.count == 1 && !problems[0].contains("@trigger needs"), "\(problems)")
+    }
+
+    @Test func `a misspelled kind of fault gets a guess`() throws {
+        let problems = try Self.problems(Self.head + "nemesis: {weights: {kil: 1}}\n")
+        #expect(problems.first?.hasSuffix("did you mean \"kill\"?") == true, "\(problems)")
+    }
+
+    @Test func `a cluster is recognised by its name or its kind`() throws {
+        #expect(ExperimentCatalog.isCluster("three") && !ExperimentCatalog.isCluster("quick"))
+        #expect(try Self.withExperiment("kind: Cluster\n", ExperimentCatalog.isCluster))
+        #expect(try !Self.withExperiment(Self.head, ExperimentCatalog.isCluster))
+    }
+
     @Test func `a cluster that is nowhere is answered with where it was looked for`() throws {
         let text = Self.head.replacingOccurrences(of: "three", with: "nowhere")
         let problems = try Self.problems(text)
@@ -351,6 +368,15 @@ import Workloads
         try Data(text.utf8).write(to: URL(fileURLWithPath: file))
         let error = #expect(throws: YAMLError.self) { try Experiment.load(file) }
         #expect(error?.problems.map(\.position.line) == [4, 6, 7, 8])
+    }
+
+    @Test func `a run needs time for the least length of a fault`() throws {
+        let nemesis = "\nnemesis: {weights: {kill: 1}}\n"
+        let problems = try Self.problems(Self.head + "duration: 8s" + nemesis)
+        #expect(problems.count == 1 && problems[0].contains("lasts at least 2s"), "\(problems)")
+        _ = try Self.withExperiment(Self.head + "duration: 9s" + nemesis) {
+            try Experiment.load($0)
+        }
     }
 
     @Test func `a run too short for its nemesis hides no other mistake`() throws {

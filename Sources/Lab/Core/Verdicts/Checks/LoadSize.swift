@@ -31,6 +31,6 @@ struct LoadSize {
         }
         guard !isViolated else { return nil }
         return "Only \(Figures.quantity(succeeded, "operation")) succeeded. Holds requires at"
-            + " least \(Figures.count(self.least))."
+            + " least \(Figures.count(self.least)) here: a tenth of those planned, but no more than 100."
     }
 }

@@ -1,5 +1,6 @@
 import Basics
 import Platform
+import YAMLFiles
 
 /// Finds experiments by file or by name.
 package enum ExperimentCatalog {
@@ -12,6 +13,14 @@ package enum ExperimentCatalog {
     }
 
     package static var names: [String] { ShippedFiles.names(in: Self.subdirectory) }
+
+    /// Whether the user named a cluster in place of an experiment.
+    package static func isCluster(_ argument: String) -> Bool {
+        guard let path = (try? Self.path(of: argument)) ?? ShippedFiles.file(argument),
+            let text = try? StrictYAML.text(ofFile: path)
+        else { return false }
+        return (try? StrictYAML.parse(text, file: path))?["kind"]?.string == "Cluster"
+    }
 
     /// The path of what the user named: a file, or an experiment of the catalogue.
     package static func path(of argument: String) throws(NotFound) -> String {

@@ -21,11 +21,7 @@ package enum ExperimentDescription {
         rule: "as in \"kill @leader\" or \"cut n1 n2 --one-way\""
     )
     static let actionForm = YAMLText("the name of an action", pattern: "[a-z]+(-[a-z]+)*")
-    static let kindForm = YAMLText(
-        "a kind of fault",
-        pattern: FaultKind.allCases.map(\.rawValue).joined(separator: "|"),
-        rule: FaultKind.allCases.map(\.rawValue).joined(separator: ", ")
-    )
+    static let kindForm = YAMLText("a kind of fault", words: FaultKind.allCases.map(\.rawValue))
     static let weight = YAMLShape.integer(0...1_000_000)
     static let limits = YAMLShape.either([
         .duration,

@@ -94,6 +94,12 @@ package struct SearchSpace: Sendable {
 
     /// The user's experiment with a new schedule for each seed.
     package init(schedulesOf options: RunPlan.Options) throws {
+        guard !ExperimentCatalog.isCluster(options.argument) else {
+            throw UnfitExperiment(
+                description:
+                    "\(options.argument) is a cluster, not an experiment; use tern explore --cluster \(options.argument)"
+            )
+        }
         var adapted = options
         var (experiment, _) = try adapted.experimentAndCluster()
         // Each run finds that out again, and says so.

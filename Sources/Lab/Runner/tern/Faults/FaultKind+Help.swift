@@ -25,8 +25,11 @@ extension FaultKind {
     var discussion: String {
         // An installed cluster is rebuilt from a survivor's files, which needs no process of the lab.
         let alternative = self.sample?.survivor == nil ? "" : " or an installed cluster"
-        let needs = (self.sample?.requirements ?? [])
+        let ofSample = (self.sample?.requirements ?? [])
             .map { $0.text + ($0 == .ownProcesses ? alternative : "") }.joined(separator: "; ")
+        // The sample has just one of the possible points.
+        let needs =
+            self.traits.contains(.actsOnlyAtPoint) ? "whatever its crash point needs" : ofSample
         return [self.details, needs.isEmpty ? "" : "Needs: \(needs)."].filter { !$0.isEmpty }
             .joined(separator: "\n\n")
     }
