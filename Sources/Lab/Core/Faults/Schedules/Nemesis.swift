@@ -135,7 +135,7 @@ public struct Nemesis: Codable, Hashable, Sendable {
     ]
 
     /// The time that the shortest of its faults needs before the quiet end, in nanoseconds.
-    package var durationMin: Int64 {
+    var durationMin: Int64 {
         self.choices.filter { $0.weight > 0 }
             .map { $0.kind.sample?.isInstant == true ? 0 : self.durationMin(of: $0) }.min() ?? 0
     }

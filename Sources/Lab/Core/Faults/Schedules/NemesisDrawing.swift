@@ -176,7 +176,9 @@ struct NemesisDrawing {
         } else if self.mayEndQuorum, fault.canHitGroups, self.random.chance(0.2) {
             fault = fault.aimed(at: self.group())
         }
-        guard fault.isInstant || self.nemesis.durationMin(of: choice) <= last - now,
+        // Only in a run that is too short for any whole fault does the quiet end cut one.
+        let fits = self.nemesis.durationMin(of: choice) <= last - now
+        guard fault.isInstant || fits || self.drawn.isEmpty,
             self.hasRoom(for: fault), self.allows(fault, self.drawn)
         else { return nil }
         let failover = self.nemesis.failover ?? 0

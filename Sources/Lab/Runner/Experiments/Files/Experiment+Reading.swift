@@ -260,15 +260,13 @@ extension Experiment {
             "the workload sends no \"\(action)\"; choose from \(self.workload.requestActions.joined(separator: ", "))"
     }
 
-    /// What is wrong with a run that is too short for any fault of its nemesis; nil when it is not.
+    /// What is wrong with a run that is over before its nemesis would begin; nil when it is not.
     private func tooShort(for nemesis: Nemesis, _ length: String) -> String? {
-        let (idle, shortest) = (nemesis.quiet + nemesis.interval.lowerBound, nemesis.durationMin)
-        let least = idle + shortest
-        guard self.duration <= idle || self.duration < least else { return nil }
-        let lasting = shortest > 0 ? " and lasts at least \(SpanText.print(shortest))" : ""
+        let least = nemesis.quiet + nemesis.interval.lowerBound
+        guard self.duration <= least else { return nil }
         return "\(self.name) would run for \(SpanText.print(self.duration)) without a fault"
             + " (\(length)): the first fault starts after"
-            + " \(SpanText.print(nemesis.interval.lowerBound))\(lasting), and there is none in the last"
+            + " \(SpanText.print(nemesis.interval.lowerBound)), and none in the last"
             + " \(SpanText.print(nemesis.quiet)); set a duration longer than"
             + " \(SpanText.print(least))"
     }
