@@ -370,13 +370,10 @@ import Workloads
         #expect(error?.problems.map(\.position.line) == [4, 6, 7, 8])
     }
 
-    @Test func `a run needs time for the least length of a fault`() throws {
-        let nemesis = "\nnemesis: {weights: {kill: 1}}\n"
-        let problems = try Self.problems(Self.head + "duration: 8s" + nemesis)
-        #expect(problems.count == 1 && problems[0].contains("lasts at least 2s"), "\(problems)")
-        _ = try Self.withExperiment(Self.head + "duration: 9s" + nemesis) {
-            try Experiment.load($0)
-        }
+    @Test func `a run that is too short for a whole fault is accepted`() throws {
+        let text = Self.head + "duration: 8s\nnemesis: {weights: {kill: 1}}\n"
+        let experiment = try Self.withExperiment(text) { try Experiment.load($0) }
+        #expect(experiment.duration == 8_000_000_000)
     }
 
     @Test func `a run too short for its nemesis hides no other mistake`() throws {
