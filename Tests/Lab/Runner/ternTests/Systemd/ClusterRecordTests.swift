@@ -13,7 +13,8 @@ import Testing
 
         """#
 
-    @Test func `an older copy of the state undoes nothing, and one operator acts at a time`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `an older copy of the state undoes nothing, and one operator acts at a time`()
         async throws
     {
         try await TestBed.hosts.run(
@@ -153,7 +154,8 @@ import Testing
         )
     }
 
-    @Test func `new ports keep the quorum, and new addresses keep the data`() async throws {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `new ports keep the quorum, and new addresses keep the data`() async throws {
         try await TestBed.hosts.run(
             Self.helpers + #"""
                 file() { hosts "store: {binary: $TERN_ETCD}" | sed "s/10.77.0./&$1/" >lab.yaml; }
@@ -348,7 +350,8 @@ import Testing
         )
     }
 
-    @Test func `etcd in the style of kubespray is taken over and handed back under load`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `etcd in the style of kubespray is taken over and handed back under load`()
         async throws
     {
         let result = try await BuiltTool.run(
