@@ -70,11 +70,11 @@ class Trials:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("tern")
-    parser.add_argument("--only", action="append", choices=CHECKS, help="repeatable; by default all")
+    parser.add_argument("--only", action="append", choices=CHECKS, help="repeatable; by default all, but postgres-bug only with --old-postgres")
     parser.add_argument("--runs", type=int, default=10)
     parser.add_argument("--old-postgres", type=os.path.abspath, help="the directory with initdb of PostgreSQL 12.3")
     options = parser.parse_args()
-    names = options.only or CHECKS
+    names = options.only or [name for name in CHECKS if name != "postgres-bug" or options.old_postgres]
     if options.runs < 1:
         parser.error("--runs must be at least 1")
     if "postgres-bug" in names and not options.old_postgres:
