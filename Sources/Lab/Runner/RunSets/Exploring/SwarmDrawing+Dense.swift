@@ -49,8 +49,14 @@ extension SwarmDrawing {
         if self.memory.looksForFunctions, possible.contains(.delay) {
             nemesis.opening = .functionTrial
         }
-        // A pattern would replace the operations, which only a few seeds have.
-        if !changesCluster {
+        // The seeds take turns at their first kind, so even a search with few runs has this pattern.
+        if kinds.first == .powerLoss, Self.canElect(cluster), possible.contains(.pause),
+            self.random.chance(0.7)
+        {
+            nemesis.pattern = .changingMajority
+            nemesis.network = nil
+        } else if !changesCluster {
+            // A pattern would replace the operations, which only a few seeds have.
             self.aim(&nemesis, among: possible, on: cluster)
         }
         let spells = if case .staggeredOutage = nemesis.pattern { 0.7 } else { 0.2 }
@@ -93,15 +99,11 @@ extension SwarmDrawing {
         on cluster: ResolvedCluster
     ) {
         let texts = self.memory.logTexts
-        let canElect = !cluster.lacks.contains(.leader) && cluster.replicas.count > 2
+        let canElect = Self.canElect(cluster)
         let canDepose = canElect && possible.contains(.isolate)
         let crashes = [FaultKind.kill, .powerLoss].filter(possible.contains)
         if self.random.chance(0.12), canElect, !self.mayLackFiles, !crashes.isEmpty {
             nemesis.pattern = .staggeredOutage(self.one(of: crashes))
-        } else if self.random.chance(0.14), canElect,
-            [FaultKind.powerLoss, .pause].allSatisfy(possible.contains)
-        {
-            nemesis.pattern = .changingMajority
         } else if self.random.chance(0.15), canElect,
             [FaultKind.slow, .pause].allSatisfy(possible.contains)
         {
@@ -129,6 +131,10 @@ extension SwarmDrawing {
                 nemesis.crashPoints = [nil, nil, .anySync, .file(.write, pattern: "*")]
             }
         }
+    }
+
+    private static func canElect(_ cluster: ResolvedCluster) -> Bool {
+        !cluster.lacks.contains(.leader) && cluster.replicas.count > 2
     }
 
     /// Thirty failovers, but only eight of a slow system.
