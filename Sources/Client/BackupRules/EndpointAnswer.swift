@@ -9,6 +9,8 @@ package struct EndpointAnswer: Sendable {
     let memberEndpoints: Set<String>
     /// Whether it has served a linearizable read, which needs a quorum.
     let isCurrent: Bool
+    /// Whether it has data of API v2, and includes that in its snapshots.
+    package var backsUpV2Data = false
 
     package init(
         endpoint: String,

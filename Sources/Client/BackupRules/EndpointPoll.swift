@@ -12,12 +12,14 @@ package struct EndpointPoll: Sendable {
 
         /// The members that can supply a backup, from the median revision outwards.
         ///
-        /// This puts a member last whose data differs from that of the others.
+        /// This puts a member last whose data differs from that of the others. But those that back
+        /// up v2 data come first, because the snapshots of the others lack it.
         var sources: [EndpointAnswer] {
             let current = self.answers.filter(\.isCurrent)
             guard !current.isEmpty else { return [] }
             let median = current.map(\.revision).sorted()[current.count / 2]
-            return current.sorted { abs($0.revision - median) < abs($1.revision - median) }
+            let sorted = current.sorted { abs($0.revision - median) < abs($1.revision - median) }
+            return sorted.filter(\.backsUpV2Data) + sorted.filter { !$0.backsUpV2Data }
         }
 
         var summary: String {

@@ -63,14 +63,16 @@ struct V2Client: Sendable {
     func resource(
         _ method: String,
         _ parts: String...,
-        json: JSONText? = nil
+        json: JSONText? = nil,
+        timeout: Duration? = nil
     ) async throws -> JSONText {
         let path = "/v2" + parts.map { "/" + Self.escaped($0.utf8) }.joined()
         let reply = try await self.ask(
             method,
             path,
             body: json?.compact() ?? "",
-            as: "application/json"
+            as: "application/json",
+            timeout: timeout
         )
         guard reply.status >= 300 else { return reply.json }
         let message = reply.json["message"].text

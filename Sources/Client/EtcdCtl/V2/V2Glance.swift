@@ -25,8 +25,14 @@ struct V2Glance {
         return Array(value.utf8)
     }
 
-    var hasKeys: Bool {
-        get async { await !self.node([])["nodes"].items.isEmpty }
+    /// Whether v2 has keys, or authentication, which may hide them.
+    var hasData: Bool {
+        get async {
+            guard await self.node([])["nodes"].items.isEmpty else { return true }
+            let client = try? V2Client(self.invocation, self.connection)
+            let state = try? await client?.resource("GET", "auth", "enable", timeout: .seconds(1))
+            return state?["enabled"].compact() == "true"
+        }
     }
 
     private func node(_ key: [UInt8]) async -> JSONText {

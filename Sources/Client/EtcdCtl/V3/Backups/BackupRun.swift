@@ -13,6 +13,8 @@ final class BackupRun: BackupEnvironment {
     let time = Int(MonotonicClock.wallSeconds())
     let directory: BackupDirectory
     private(set) var deletedPaths: [String] = []
+    /// Whether a member has said that it has data of API v2.
+    private(set) var knowsOfV2Data = false
     private let connection: Connection
     /// The user's limit for the download from each member.
     private let timeout: Duration?
@@ -64,7 +66,11 @@ final class BackupRun: BackupEnvironment {
 
     func isDiskFull(_ error: any Error) -> Bool { (error as? PlatformError)?.isDiskFull ?? false }
 
-    func poll() async throws -> EndpointPoll { try await self.connection.poll() }
+    func poll() async throws -> EndpointPoll {
+        let poll = try await self.connection.poll()
+        self.knowsOfV2Data = poll.answers.values.contains(where: \.backsUpV2Data)
+        return poll
+    }
 
     func download(
         from source: EndpointAnswer,

@@ -26,7 +26,7 @@ extension Command {
             throw Failure.usage("--max-age must be at least 1s")
         }
         let connection = try Connection(invocation.withPasswordFromFile())
-        try await Interruption.cancelling {
+        let knowsOfV2Data = try await Interruption.cancelling {
             let run = BackupRun(
                 directory: try await BackupDirectory(locking: path),
                 connection: connection,
@@ -34,8 +34,14 @@ extension Command {
                 churnPrefixes: invocation.list(.churnPrefix)
             )
             try await invocation.rotate(in: run, keeping: retention)
+            return run.knowsOfV2Data
         }
-        await SnapshotDownload.checkV2Keys(in: "\(path)/latest.db", invocation, connection)
+        await SnapshotDownload.checkV2Keys(
+            in: "\(path)/latest.db",
+            areKnown: knowsOfV2Data,
+            invocation,
+            connection
+        )
     }
 }
 

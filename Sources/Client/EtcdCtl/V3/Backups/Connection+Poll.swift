@@ -1,6 +1,7 @@
 import BackupRules
 import EtcdAPI
 import EtcdClient
+import HTTP
 
 extension Connection {
     private enum PollEvent {
@@ -50,6 +51,10 @@ extension Connection {
             let client = try await self.client(of: endpoint)
             answer = try await self.answer(of: client, at: endpoint, isLinearizable: false)
             answer = try await self.answer(of: client, at: endpoint, isLinearizable: true)
+            if self.endpoints.count > 1 {
+                let backsUpV2Data = await self.backsUpV2Data(at: endpoint)
+                answer?.backsUpV2Data = backsUpV2Data
+            }
         } catch {
             let isLearner = (error as? EtcdClientError)?.etcdError == .notSupportedForLearner
             if !Task.isCancelled, !isLearner || self.endpoints.count == 1 {
@@ -57,6 +62,16 @@ extension Connection {
             }
         }
         return .reply(endpoint: endpoint, answer: answer, problem: problem)
+    }
+
+    private func backsUpV2Data(at endpoint: String) async -> Bool {
+        let response = try? await self.send(
+            "GET",
+            to: endpoint,
+            path: "/version",
+            timeout: .seconds(2)
+        )
+        return V2BackupHeader.hasData(response?.header(V2BackupHeader.name)) == true
     }
 
     private func answer(

@@ -44,15 +44,15 @@ enum SnapshotDownload {
         return version
     }
 
-    /// Warns if the cluster has v2 keys and the file has none, as when etcd sent it.
+    /// Warns if the cluster has v2 keys or users and the file has none, as when etcd sent it.
     static func checkV2Keys(
         in path: String,
+        areKnown: Bool = false,
         _ invocation: Invocation,
         _ connection: Connection
     ) async {
-        guard (try? Backup(path))?.hasV2Store == false,
-            await V2Glance(invocation, connection).hasKeys
-        else { return }
+        guard (try? Backup(path))?.hasV2Store == false else { return }
+        if !areKnown, await !V2Glance(invocation, connection).hasData { return }
         Console.note(
             """
             Warning: this member's snapshots omit its v2 keys; back up a member that runs a \

@@ -13,7 +13,7 @@ extension FaultKind {
             .cluster("Back up", "file=backup.db").confirming("This replaces the file if it exists.")
         ],
         example: "backup.db",
-        summary: "Save a snapshot of the leader's data to a file."
+        summary: "Save a snapshot of the cluster's data to a file."
     ) { words throws(FaultSyntaxError) in
         Fault(.backup, .backup(file: try words.word("a file")))
     } draw: { drawing in

@@ -200,7 +200,10 @@ struct TakeOver: Sendable {
             try? Files.remove(path)
             throw ControlError("cannot take a backup, so nothing was changed: \(error)")
         }
-        self.progress("saved the backup \(path)")
+        let omission = try await DirectMembers(of: cluster).omission(
+            inSnapshotOf: cluster.members[0]
+        )
+        self.progress("saved the backup \(path)\(omission)")
     }
 
     /// If a member does not serve under its new unit, all go back.

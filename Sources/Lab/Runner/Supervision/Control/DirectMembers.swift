@@ -51,6 +51,12 @@ package struct DirectMembers: Sendable {
         _ = try await LocalFiles().run(Ternctl.path(), ["util", "snapshot", "status", path])
     }
 
+    /// The end of a sentence that says what a member's snapshot lacks; empty if it is complete.
+    package func omission(inSnapshotOf member: ResolvedMember) async -> String {
+        let omitsV2Data = await self.access.omitsV2Data(member, in: self.access.cluster)
+        return omitsV2Data ? ClusterAccess.v2Omission : ""
+    }
+
     private func ask<Value>(
         _ member: ResolvedMember,
         _ question: (EtcdClient) async throws -> Value

@@ -17,7 +17,7 @@ extension ClusterAdmin {
         return file.hasPrefix("/") ? file : "\(self.roster.directory.path)/\(file)"
     }
 
-    /// Saves the leader's snapshot.
+    /// Saves a member's snapshot, normally the leader's.
     ///
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
@@ -28,28 +28,55 @@ extension ClusterAdmin {
             let loss =
                 BackupHealth(local: cluster).hasKeyLoss
                 ? ", which lacks most earlier keys: \(lines)" : ""
-            return .result("cluster", "has the verified backup \(name)\(loss)")
+            let omission = try await self.latestOmitsV2Data(cluster) ? ClusterAccess.v2Omission : ""
+            return .result("cluster", "has the verified backup \(name)\(omission)\(loss)")
         }
         guard let path = try OutputFile.replaceablePath(self.path(ofBackup: file)) else {
             throw ControlError("\(file) is not a regular file", exitCode: 64)
         }
         let partial = "\(path).\(getpid()).part"
         defer { try? Files.remove(partial) }
-        let (leader, size, revision) = try await self.retry("save a snapshot") {
-            let (leader, client) = try await self.leader()
+        let (source, size, revision) = try await self.retry("save a snapshot") {
+            let source = try await self.backupSource()
+            let client = self.clients.client(of: source.member)
             let revision = try await Self.read(through: client)
-            await self.roster.show("saving the snapshot of \(leader.name)")
+            await self.roster.show("saving the snapshot of \(source.member.name)")
             try await client.saveSnapshot(to: partial, within: self.copyLimit)
-            return (leader.name, Files.size(partial) ?? 0, revision)
+            return (source, Files.size(partial) ?? 0, revision)
         }
+        let omission = source.omitsV2Data ? ClusterAccess.v2Omission : ""
         let note = Files.exists(path) ? ", which replaced the old file" : ""
         try LocalFiles().move(partial, to: path)
         if self.isOwnedByRun { await self.roster.noteBackup(file, after: revision) }
         return .result(
-            leader,
-            "sent a snapshot of \(Quantity.text(ofBytes: size))\(note)",
+            source.member.name,
+            "sent a snapshot of \(Quantity.text(ofBytes: size))\(note)\(omission)",
             passed: size > 0
         )
+    }
+
+    /// The leader, unless its snapshot would omit data of API v2 that another member's has.
+    private func backupSource() async throws -> (member: ResolvedMember, omitsV2Data: Bool) {
+        let leader = try await self.leader().member
+        let (access, cluster) = (self.clients.access, await self.roster.cluster)
+        guard await access.omitsV2Data(leader, in: cluster) else { return (leader, false) }
+        for member in cluster.terndVoters {
+            guard await access.backsUpV2Data(member) != nil,
+                (try? await Self.read(through: self.clients.client(of: member))) != nil
+            else { continue }
+            return (member, false)
+        }
+        return (leader, true)
+    }
+
+    /// Whether the timer's newest backup may lack data of API v2. Any member may have sent it.
+    private func latestOmitsV2Data(_ cluster: ResolvedCluster) async throws -> Bool {
+        guard let leader = try? await self.leader().member else { return false }
+        let access = self.clients.access
+        var mayHaveData = await access.backsUpV2Data(leader) == true
+        if !mayHaveData { mayHaveData = await access.omitsV2Data(leader, in: cluster) }
+        guard mayHaveData else { return false }
+        return try !Ternctl.showsV2Data(await Ternctl.inspect(cluster.latestBackupPath))
     }
 
     /// Restores a backup beside each member's directories, which verifies it while the members still run.

@@ -4,8 +4,6 @@ import ClusterModel
 import Clusters
 import FoundationEssentials
 import HTTP
-import NIOCore
-import NIOPosix
 
 /// The questions that an upgrade asks members over HTTP.
 extension ClusterAdmin {
@@ -68,13 +66,7 @@ extension ClusterAdmin {
     }
 
     private func get<Body: Decodable>(_ path: String, from member: ResolvedMember) async -> Body? {
-        let response = try? await HTTPClient.get(
-            member.directClientURL,
-            path: path,
-            tls: self.clients.access.tls(of: member, at: .client),
-            timeout: .seconds(2),
-            on: MultiThreadedEventLoopGroup.singleton.any()
-        ).get()
+        let response = await self.clients.access.get(path, from: member)
         return try? JSONDecoder().decode(Body.self, from: Data(response?.body ?? []))
     }
 }

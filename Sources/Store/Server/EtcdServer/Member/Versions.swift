@@ -1,6 +1,8 @@
 import Basics
+import EtcdClient
 import HTTP
 import ReplicaCore
+import V2
 
 /// The body of `/version`.
 struct VersionAnswer {
@@ -61,6 +63,13 @@ extension V2Ability {
 }
 
 extension Member {
+    var versionsForClients: HTTPResponse {
+        var response = HTTPResponse.json(self.versions.json)
+        let value = V2BackupHeader.value(hasData: !self.core.v2Store.isUntouched)
+        response.headers = [(V2BackupHeader.name, value)]
+        return response
+    }
+
     var versionsForPeers: HTTPResponse {
         var response = HTTPResponse.json(self.versions.json)
         response.headers = [V2Ability.header, Self.snapshotHeader]

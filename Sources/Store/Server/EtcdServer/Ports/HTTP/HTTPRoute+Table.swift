@@ -13,7 +13,7 @@ extension HTTPRoute<Member> {
 
     static let clients =
         Self.probes + [
-            Self(.GET, "/version") { $2(.json($0.versions.json)) },
+            Self(.GET, "/version") { $2($0.versionsForClients) },
             Self(.GET, "/debug/vars") { $2($0.variables()) },
         ]
 
