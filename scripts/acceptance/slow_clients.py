@@ -2,6 +2,7 @@
 
     stalled-lists      16 threads, 100 MB, 1,000 stalled lists and ten bursts: under 600 MiB, and less afterwards
     frozen-connection  1,500 unread responses of 0.9 MB, to reads and writes, take little memory, and all arrive
+    frozen-writers     huge responses to writes take turns, and a stalled one ends with a code that no client repeats
     many-small-reads   nor do unread responses of 60 KB on many connections end a member under a memory limit
     kept-lists         lists that a compaction waits for, or a large sorted one, hold up no other read
     crowd              under a memory limit, stalled reads are ended for a healthy one; a slow one and a watch are not
@@ -38,6 +39,7 @@ from wire_encoding import field, message
 
 RANGE, TXN, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/Txn", "/etcdserverpb.Watch/Watch"
 MEGABYTE = 1_000_000
+ENHANCE_YOUR_CALM = 11
 # After this time without progress, a client counts as stalled.
 STALL_SECONDS = 10
 MEMORY_LIMIT = ["prlimit", f"--data={450 << 20}"]
@@ -186,6 +188,24 @@ def frozen_connection(options: argparse.Namespace, directory: str) -> str:
         require(growth < 250, f"the member grew by {growth:.0f} MiB")
         require_empty_budget(member)
     return f"the member grew by {growth:.0f} MiB"
+
+
+def frozen_writers(options: argparse.Namespace, directory: str) -> str:
+    with running(options, directory) as (member, client):
+        everything = fill(client, b"list", 40, MEGABYTE)
+        put_and_read = field(2, field(2, message({1: b"other"}))) + field(2, field(1, everything))
+        frozen, healthy = Connection(member.address, DEFAULT_WINDOW), Connection(member.address)
+        with observed(member):
+            frozen.call(TXN, put_and_read)
+            begin(frozen)
+            healthy.call(TXN, put_and_read)
+            eventually("a write waits", lambda: metric(member, "tern_response_budget_waiting_calls"))
+            require_whole(healthy, 40 * MEGABYTE)
+        reset = frozen.read_all()[0].reset
+        require(reset == ENHANCE_YOUR_CALM, f"the stalled response ended with {reset}")
+        require(client.range(b"other", timeout=60).kvs[0].version == 2, "a write was lost or doubled")
+        require_empty_budget(member)
+    return "the stalled response made room for the next"
 
 
 def many_small_reads(options: argparse.Namespace, directory: str) -> str:
@@ -407,6 +427,6 @@ def graceful_stop(options: argparse.Namespace, directory: str) -> str:
 if __name__ == "__main__":
     usage = checks.parser(__doc__)
     sys.exit(checks.run_chosen(
-        [stalled_lists, frozen_connection, many_small_reads, kept_lists, crowd,
+        [stalled_lists, frozen_connection, frozen_writers, many_small_reads, kept_lists, crowd,
          large_transaction, busy_readers, busy_watcher, trickle, frozen_watchers, watcher_crowd, graceful_stop],
         usage, usage.parse_args()))

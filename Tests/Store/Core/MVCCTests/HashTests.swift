@@ -67,6 +67,22 @@ struct HashTests {
     }
 
     @Test
+    func `an urgent compaction ends although later ones keep coming`() throws {
+        for _ in 0..<30 { try self.put("k", "v") }
+        try self.keyspace.compact(10)
+        try self.keyspace.compact(20)
+        // The second one has no hash, so it would restart for each later one.
+        while !self.keyspace.hasPurged(10) { _ = self.keyspace.compactStep(limit: 1) }
+        self.keyspace.isCompactionUrgent = true
+        for revision: Int64 in 21...30 {
+            try self.keyspace.compact(revision)
+            #expect(self.keyspace.compacting == 20 && !self.keyspace.hasPurged(20))
+        }
+        while !self.keyspace.hasPurged(20) { _ = self.keyspace.compactStep(limit: 1) }
+        #expect(self.keyspace.compacting == 30)
+    }
+
+    @Test
     func `equals etcd's after the same operations`() throws {
         func hash(_ revision: Int64) throws -> UInt32 { try self.keyspace.hash(revision).hash }
         #expect(try hash(0) == 1_084_519_789)

@@ -232,6 +232,42 @@ import Testing
         await connection.close()
     }
 
+    @Test func `a defragmentation ends a compaction's pauses`() async throws {
+        let fixture = try await ternd(flags: [
+            "--compaction-batch-limit=1", "--compaction-sleep-interval=1h",
+        ])
+        let member = fixture.members[0]
+        let connection = try await Self.connect(member)
+        try await Self.fill(connection, megabytes: 5)
+        let all = DeleteRangeRequest(key: [0], rangeEnd: [0])
+        try await Self.call(connection, RPC.deleteRange, all)
+        for revision: Int64 in [4, 7] {
+            try await Self.call(connection, RPC.compact, CompactionRequest(revision: revision))
+        }
+        try await Self.call(connection, RPC.defragment, DefragmentRequest())
+        #expect(Self.metric("etcd_mvcc_db_total_size_in_bytes", member) < 1e6)
+        await connection.close()
+    }
+
+    @Test func `a stop does not wait for a large response whose connection is closed`() async throws
+    {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        // The wait would take 1.5 s each time, and a busy machine only sometimes.
+        let wasQuick = try await eventually {
+            let connection = try await Self.connect(member)
+            try await Self.fill(connection, megabytes: 1)
+            let began = ContinuousClock.now
+            try await Self.call(connection, RPC.range, Self.all)
+            await connection.close()
+            _ = member.terminate()
+            if began.duration(to: .now) < .milliseconds(1_500) { return true }
+            try await member.restart()
+            return false
+        }
+        #expect(wasQuick)
+    }
+
     @Test func `paused watchers count against the budget, and their shared event counts once`()
         async throws
     {
@@ -243,9 +279,17 @@ import Testing
         for _ in 0..<10 {
             streams.append(try await Self.watch(connection, [request, request, request]))
         }
+        // What the clients have read does not count.
+        let earlier = PutRequest(key: [1], value: Array(Self.megabyte.prefix(10_000)))
+        for _ in 0..<3 {
+            try await Self.call(connection, RPC.put, earlier)
+            for stream in streams {
+                for _ in 0..<3 { _ = try await stream.next() }
+            }
+        }
         try await Self.fill(connection, megabytes: 1)
         let used = { Self.metric("tern_response_budget_used_bytes", member) }
-        #expect((1e6..<2e6).contains(used()))
+        #expect((1e6..<1.1e6).contains(used()))
         for stream in streams {
             for _ in 0..<3 { _ = try await stream.next() }
         }

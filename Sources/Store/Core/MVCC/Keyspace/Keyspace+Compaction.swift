@@ -50,15 +50,20 @@ extension Keyspace {
     /// The target revision of the physical compaction in progress, if any.
     public var compacting: Int64? { self.compaction?.revision }
 
+    /// Whether physical compaction has deleted the rows of all compactions up to `revision`.
+    public func hasPurged(_ revision: Int64) -> Bool {
+        !self.isCompacting || self.finishedRevision >= revision
+    }
+
     /// Compacts the history before `revision`, which itself stays readable.
     ///
     /// - Throws: `compacted` or `futureRev`.
     public func compact(_ revision: Int64) throws(EtcdError) {
         guard revision > self.compactRevision else { throw .compacted }
         guard revision <= self.currentRevision else { throw .futureRev }
-        // A physical compaction that is computing a hash finishes first. Any other restarts with
-        // the new revision as its target.
-        if self.compaction?.hash == nil {
+        // A physical compaction that is urgent, or is computing a hash, finishes first. Any other
+        // restarts with the new revision as its target.
+        if !self.isCompacting || self.compaction?.hash == nil && !self.isCompactionUrgent {
             let hash = self.isCompacting ? nil : self.emptyHash(at: revision)
             self.compaction = CompactionProgress(revision: revision, next: Revision(0), hash: hash)
         }
@@ -137,6 +142,7 @@ extension Keyspace {
     }
 
     private func finishCompaction(_ revision: Int64) {
+        self.finishedRevision = revision
         self.compaction =
             revision < self.compactRevision
             ? CompactionProgress(revision: self.compactRevision, next: Revision(0)) : nil

@@ -27,6 +27,10 @@ public final class Keyspace<Store: Backend> {
     var compaction: CompactionProgress?
     /// The latest revision whose physical compaction may have begun; at most `compactRevision`.
     var purgedRevision: Int64
+    /// The target of the last physical compaction that has finished since the keyspace was opened.
+    var finishedRevision: Int64 = -1
+    /// While this is set, a physical compaction neither pauses nor restarts for a later revision.
+    public var isCompactionUrgent = false
     /// Every uncompacted revision above this one has a row; an edited backup may have gaps below
     /// it.
     var contiguousAfter: Int64

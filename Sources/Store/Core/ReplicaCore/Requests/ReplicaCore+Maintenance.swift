@@ -20,6 +20,8 @@ extension ReplicaCore {
     private func compactStep() {
         guard self.snapshots.installing == nil else { return }
         if let revision = self.keyspace.compacting {
+            let isUrgent = self.keyspace.isCompactionUrgent
+            if isUrgent { self.chores.compactionResumes = 0 }
             guard self.now >= self.chores.compactionResumes,
                 !self.chores.ranges.areTouched(byCompactionAt: revision),
                 !self.keyspace.compactionWaitsForWatchers
@@ -41,7 +43,7 @@ extension ReplicaCore {
                     self.chores.compactionRows = 0
                     self.chores.compactionResumes = self.now + self.options.compactionPauseTicks
                 }
-                if self.now >= self.chores.compactionResumes { self.out.hasMore = true }
+                if isUrgent || self.now >= self.chores.compactionResumes { self.out.hasMore = true }
                 return
             }
             self.chores.compactionRows = 0

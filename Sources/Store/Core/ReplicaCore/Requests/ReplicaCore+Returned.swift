@@ -4,7 +4,8 @@ import MVCC
 extension ReplicaCore {
     /// About how many bytes of values a write would return if it were applied now.
     ///
-    /// It looks at a bounded number of keys. Of a transaction's branches, the larger counts.
+    /// It looks at a bounded number of keys. Of a transaction's branches, the larger counts. A range of
+    /// keys alone counts with its values, which is an upper limit.
     public func returnedBytes(of request: ReplicaRequest) -> Int {
         var keysLeft = self.options.sliceRows
         switch request {
@@ -23,7 +24,7 @@ extension ReplicaCore {
         case .requestDeleteRange(let deletion)? where deletion.prevKV:
             let (key, end) = (deletion.key, deletion.rangeEnd)
             return self.keyspace.estimateBytes(key, end, limit: 0, keysLeft: &keysLeft)
-        case .requestRange(let range)? where !range.countOnly && !range.keysOnly:
+        case .requestRange(let range)? where !range.countOnly:
             let (key, end) = (range.key, range.rangeEnd)
             return self.keyspace.estimateBytes(key, end, limit: range.limit, keysLeft: &keysLeft)
         case .requestTxn(let txn)?:

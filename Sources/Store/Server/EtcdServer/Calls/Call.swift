@@ -53,6 +53,14 @@ enum CallWay {
         }
     }
 
+    /// Sends the response to an applied write, which holds a share of the budget until it has left.
+    func succeed(_ answer: ResponseBytes, ofWriteWith share: ResponseShare) {
+        switch self {
+        case .grpc(let call): call.succeed(answer.fetch(), ofWriteWith: share)
+        case .other(let outlet): outlet.succeed(answer, ofWriteWith: share)
+        }
+    }
+
     func fail(_ error: GRPCError) {
         switch self {
         case .grpc(let call): call.fail(error)
@@ -60,7 +68,7 @@ enum CallWay {
         }
     }
 
-    /// Has the port hold a share of the budget until the response has left.
+    /// Has the port hold a share of the budget until a read's response has left.
     func hold(_ share: ResponseShare) {
         switch self {
         case .grpc(let call): call.hold(share)
@@ -95,6 +103,7 @@ protocol CallOutlet: AnyObject {
 
     func finish(_ result: Result<ByteBuffer, GRPCError>)
     func succeed(_ response: ResponseBytes)
+    func succeed(_ response: ResponseBytes, ofWriteWith share: ResponseShare)
     func onCancel(_ body: @escaping () -> Void)
     func hold(_ share: ResponseShare)
 }
@@ -103,6 +112,12 @@ extension CallOutlet {
     var pieces: (any PieceOutlet)? { nil }
 
     func succeed(_ response: ResponseBytes) { self.finish(.success(response.fetch())) }
+
+    /// Over HTTP an ended response is only cut short, which asks no client to repeat its request.
+    func succeed(_ response: ResponseBytes, ofWriteWith share: ResponseShare) {
+        self.hold(share)
+        self.succeed(response)
+    }
 }
 
 /// A port's end of a call whose one answer is sent in pieces.

@@ -54,7 +54,7 @@ extension Member {
     }
 
     private func awaitDeliveries(until end: NIODeadline, _ body: @escaping () -> Void) {
-        guard .now() < end,
+        guard .now() < end, self.hasClients(),
             self.budget.isDelivering(within: Self.deliveryPauseMax, at: MonotonicClock.now())
         else { return body() }
         self.loop.assumeIsolated().scheduleTask(in: .milliseconds(100)) {

@@ -44,6 +44,7 @@ extension Member {
             guard sortingBytes > ResponseBudget.smallBytesMax else { break }
             self.budget.keep(self.budget.share(ofMemory: sortingBytes, for: .largeRead), for: share)
         case .postponed: return
+        case .write: preconditionFailure("the response to the write \(token) is built in pieces")
         }
         self.longAnswers[token] = answer
         outlet.begin(length: length) { self.resume(answer: token) }

@@ -85,8 +85,13 @@ extension Member {
             let unsent = (begun?.buffered.count ?? 0) + message.count
             if unsent > ResponseBudget.uncountedBytesMax, case .message = reply.result {
                 let kind = ResponseAccount.Kind(wholeReadOf: unsent)
-                let admission = self.findRoom(for: reply.token, bytes: unsent, as: kind)
-                if case .postponed = admission { continue }
+                switch self.findRoom(for: reply.token, bytes: unsent, as: kind) {
+                case .uncounted, .admitted: break
+                case .postponed: continue
+                case .write(let share):
+                    self.answerWrite(reply.token, with: message, share)
+                    continue
+                }
             }
             switch self.pending.take(reply.token) {
             case .call(let call)?: self.answer(call, reply.result, message, after: begun)
@@ -94,6 +99,13 @@ extension Member {
             case nil: break
             }
         }
+    }
+
+    private func answerWrite(_ token: UInt64, with message: ResponseBytes, _ share: ResponseShare) {
+        guard case .call(let call)? = self.pending.take(token) else { return }
+        self.countSent(bytes: message.count, call.method)
+        self.noteEnd(of: call, .ok)
+        call.way.succeed(message, ofWriteWith: share)
     }
 
     /// Empty for a reply that has no bytes.
@@ -152,10 +164,15 @@ extension Member {
 
     private func send(watchMessages: [WatchMessages.Message], _ bytes: consuming TurnOutput) {
         var shared = SharedEvents()
+        // A stream's messages mostly follow each other, which saves the lookup.
+        var last: (number: UInt64, stream: WatchStream?) = (0, nil)
         for message in watchMessages {
+            if message.stream != last.number {
+                last = (message.stream, self.watchStreams[message.stream])
+            }
             let events = SharedBytes(message.events, count: message.eventBytes)
             let start = bytes.buffer(for: message.range)
-            self.watchStreams[message.stream]?.send(start, events.count > 0 ? events : nil, &shared)
+            last.stream?.send(start, events.count > 0 ? events : nil, &shared)
         }
     }
 

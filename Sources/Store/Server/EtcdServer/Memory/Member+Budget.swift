@@ -13,10 +13,18 @@ struct SlowClientCheck {
     /// The rows that compactions had examined at the last check.
     var examinedRows = 0
     /// The defragmentations that wait for a compaction, oldest first.
-    var defragmentations: [(since: Int64, resume: () -> Void)] = []
-    /// How many ended reads the log has told of, and when it may tell of more.
+    var defragmentations: [WaitingDefragmentation] = []
+    /// How many ended responses the log has told of, and when it may tell of more.
     var loggedCount = 0
     var nextLogAt = NIODeadline.distantPast
+}
+
+struct WaitingDefragmentation {
+    let since: Int64
+    /// The compact revision when it was asked for. It does not wait for later compactions.
+    let revision: Int64
+    let isWanted: () -> Bool
+    let resume: () -> Void
 }
 
 /// Keeps responses within the `ResponseBudget`, and slow clients from holding up the member.
@@ -32,6 +40,8 @@ extension Member {
     enum Admission {
         case uncounted
         case admitted(ResponseShare)
+        /// The room that a write has reserved, which its port gets with the response.
+        case write(ResponseShare)
         /// The response must be dropped. The read is served again when it has room.
         case postponed
     }
@@ -49,14 +59,14 @@ extension Member {
         guard bytes > ResponseBudget.smallBytesMax else {
             return self.core.request(token, request, by: call.caller)
         }
-        let account = ResponseAccount(.write, of: call.client)
+        let account = ResponseAccount(writeReturning: bytes, of: call.client)
         guard let share = self.budget.admit(bytes, to: account) else {
             return self.wait(for: bytes, in: account, request, of: call, token)
         }
         self.request(request, of: call, token, with: share)
     }
 
-    /// Finds room for a response that has been built, and gives its port the share.
+    /// Finds room for a response that has been built, and gives a read's port the share.
     func findRoom(for token: UInt64, bytes: Int, as kind: ResponseAccount.Kind) -> Admission {
         guard let reservation = self.pending.takeReservation(token),
             case .call(let call)? = self.pending.waiter(token)
@@ -68,6 +78,7 @@ extension Member {
             return .postponed
         }
         self.budget.resize(share, to: bytes)
+        guard reservation.request.readsKeys else { return .write(share) }
         call.way.hold(share)
         return .admitted(share)
     }
@@ -117,37 +128,53 @@ extension Member {
         self.slowClients.isScheduled = true
         self.loop.assumeIsolated().scheduleTask(in: Self.checkInterval) {
             self.slowClients.isScheduled = false
-            self.budget.endStalledReads(at: MonotonicClock.now())
-            self.logEndedReads()
+            self.budget.endStalledResponses(at: MonotonicClock.now())
+            self.logEndedResponses()
+            self.resumeDefragmentations()
             self.limitDelayByClients()
             self.scheduleSlowClientCheck()
         }
     }
 
-    private func logEndedReads() {
+    private func logEndedResponses() {
         let count = self.budget.endedCount - self.slowClients.loggedCount
         guard count > 0, .now() >= self.slowClients.nextLogAt else { return }
         self.slowClients.loggedCount = self.budget.endedCount
         self.slowClients.nextLogAt = .now() + .seconds(10)
         self.logger.warn(
-            "ended stalled reads, because the memory for responses is short",
-            .number("reads since the last line", count),
+            "ended stalled responses, because the memory for them is short",
+            .number("responses since the last line", count),
             .number("budget-bytes", self.budget.bytesMax)
         )
     }
 
-    /// Calls `resume` when no compaction is under way, and keeps clients from delaying that.
-    func awaitCompaction(then resume: @escaping () -> Void) {
-        guard self.core.keyspace.isCompacting else { return resume() }
-        self.slowClients.defragmentations.append((MonotonicClock.now(), resume))
+    /// Calls `resume` when the rows that are compacted by now are deleted, or when that is no longer wanted.
+    ///
+    /// Neither pauses, nor clients, nor later compactions delay it.
+    func awaitCompaction(while isWanted: @escaping () -> Bool, then resume: @escaping () -> Void) {
+        let waiting = WaitingDefragmentation(
+            since: MonotonicClock.now(),
+            revision: self.core.keyspace.compactRevision,
+            isWanted: isWanted,
+            resume: resume
+        )
+        self.slowClients.defragmentations.append(waiting)
+        self.resumeDefragmentations()
+        self.scheduleTurn()
     }
 
     /// Called in each turn.
     func resumeDefragmentations() {
-        guard !self.slowClients.defragmentations.isEmpty,
-            !self.core.keyspace.isCompacting || self.core.isStopped
-        else { return }
-        for (_, resume) in exchange(&self.slowClients.defragmentations, with: []) { resume() }
+        guard !self.slowClients.defragmentations.isEmpty else { return }
+        let keyspace = self.core.keyspace
+        for waiting in exchange(&self.slowClients.defragmentations, with: []) {
+            if keyspace.hasPurged(waiting.revision) || self.core.isStopped || !waiting.isWanted() {
+                waiting.resume()
+            } else {
+                self.slowClients.defragmentations.append(waiting)
+            }
+        }
+        keyspace.isCompactionUrgent = !self.slowClients.defragmentations.isEmpty
     }
 
     /// Gives up the reads and watches that a compaction or a received snapshot waits for, once they have

@@ -47,6 +47,12 @@ package struct ResponseAccount: Hashable, Sendable {
         self.isStreaming = isStreaming
     }
 
+    /// A write that would return up to about one value waits only for its own connection. A larger one takes
+    /// turns with all others, as a stream does.
+    package init(writeReturning bytes: Int, of client: Client) {
+        self.init(.write, of: client, isStreaming: bytes > 2 << 20)
+    }
+
     var streaming: Self { Self(self.kind, of: self.client, isStreaming: true) }
 
     /// The memory that a message takes: a buffer's capacity is a power of two, and JSON needs a second one.

@@ -110,6 +110,11 @@ package final class ResponseBudget {
         self.setMemory(of: share.id, to: account.memory(for: bytes))
     }
 
+    /// For several messages, whose buffers the caller has added up.
+    func resize(_ share: ResponseShare, toMemory bytes: Int) {
+        self.setMemory(of: share.id, to: bytes)
+    }
+
     package func empty(_ share: ResponseShare) {
         self.setMemory(of: share.id, to: 0)
         self.entries[share.id]?.kept = []
@@ -120,7 +125,8 @@ package final class ResponseBudget {
         guard let index = self.entries.index(forKey: id) else { return }
         let entry = self.entries.values[index]
         let pool = self.pool(entry.account.kind)
-        let counted = min(bytes, pool.responseBytesMax)
+        // A huge write has to fill its pool, or it would never be ended.
+        let counted = entry.account.kind == .write ? bytes : min(bytes, pool.responseBytesMax)
         self.usedBytes += bytes - entry.bytes
         pool.add(counted - entry.countedBytes, to: entry.account)
         self.entries.values[index].bytes = bytes
@@ -192,14 +198,15 @@ package final class ResponseBudget {
 
     // Progress.
 
-    /// Ends stalled reads and watch streams, the longest stalled first, while their pool is short.
+    /// Ends stalled responses and watch streams, the longest stalled first, while their pool is short.
     ///
-    /// A write's response cannot be asked for again, so it is never ended.
-    package func endStalledReads(at now: Int64) {
+    /// A write's response cannot be asked for again, so a small one is never ended.
+    package func endStalledResponses(at now: Int64) {
         for pool in self.pools { pool.dropUnwantedWaiters() }
         self.update()
         var stalled: [(since: Int64, share: ResponseShare, pool: ResponsePool)] = []
-        for entry in self.entries.values where entry.account.kind != .write && entry.bytes > 0 {
+        for entry in self.entries.values
+        where entry.bytes > (entry.account.kind == .write ? Self.smallBytesMax : 0) {
             let pool = self.pool(entry.account.kind)
             guard pool.isShort, let share = entry.share, let since = share.stalledSince(at: now)
             else { continue }

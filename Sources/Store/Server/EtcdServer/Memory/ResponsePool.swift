@@ -23,7 +23,7 @@ final class ResponsePool {
     var hasWaiters: Bool { !self.turns.isEmpty }
     var waitingCount: Int { self.waiters.values.reduce(0) { $0 + $1.count } }
 
-    /// The most that one response counts with, so that a huge one does not hold up all others.
+    /// The most that one read counts with, so that a huge one does not hold up all others.
     var responseBytesMax: Int { self.bytesMax / 3 }
 
     /// Whether stalled responses have to make room.
@@ -37,7 +37,7 @@ final class ResponsePool {
     private func hasRoom(in account: ResponseAccount) -> Bool {
         if account.isStreaming { return self.room > 0 }
         let held = self.accounts[account] ?? 0
-        // Small reads and writes never wait for other connections.
+        // Small reads, and writes that return little, never wait for other connections.
         let isUrgent = account.kind == .smallRead || account.kind == .write
         return 4 * held < self.room || isUrgent && held < ResponseBudget.smallBytesMax
     }

@@ -19,6 +19,7 @@ package final class ResponseShare: OutputObserver {
     /// Since when output has waited for the client to make progress, or 0; and what it has taken since.
     private let waitingSince = Atomic<Int64>(0)
     private let sentBytes = Atomic(0)
+    private let sentTotal = Atomic(0)
     private let ending = Mutex<NIOLoopBound<() -> Void>?>(nil)
 
     init(id: UInt64, released: ReleasedShares) {
@@ -31,6 +32,7 @@ package final class ResponseShare: OutputObserver {
     // On the port's loop.
 
     package func noteOutput(sentBytes: Int, hasUnsent: Bool) {
+        if sentBytes > 0 { self.sentTotal.add(sentBytes, ordering: .relaxed) }
         guard hasUnsent else { return self.waitingSince.store(0, ordering: .relaxed) }
         let sent = self.sentBytes.add(sentBytes, ordering: .relaxed).newValue
         let isNewWait = self.waitingSince.load(ordering: .relaxed) == 0
@@ -46,6 +48,9 @@ package final class ResponseShare: OutputObserver {
     }
 
     // On the consensus thread.
+
+    /// All bytes that have left the port since it got the share.
+    var takenBytes: Int { self.sentTotal.load(ordering: .relaxed) }
 
     /// When the client last made progress; nil unless that was at least `time` ago.
     func stalledSince(at now: Int64, for time: Int64 = ResponseShare.stallTime) -> Int64? {
@@ -65,6 +70,25 @@ extension ServerCallReference {
     func hold(_ share: ResponseShare) {
         share.onEnd(on: self.loop) { self.abandonRead(.unreadResponse) }
         self.observe(by: share)
+    }
+
+    /// Sends an applied write's response so that the budget can end it without causing a second write.
+    ///
+    /// Only an incomplete response can be reset with a status of our choice, so its last byte waits for the
+    /// others. Clients repeat a call after `REFUSED_STREAM` or `CANCEL`, but not after this one.
+    func succeed(_ response: ByteBuffer, ofWriteWith share: ResponseShare) {
+        share.onEnd(on: self.loop) {
+            self.fail(
+                GRPCError(code: .resourceExhausted, message: GRPCError.unreadResponse.message)
+            )
+        }
+        self.observe(by: share)
+        var start = response
+        let last = ByteBuffer(bytes: response.readableBytesView.suffix(1))
+        start.moveWriterIndex(to: response.writerIndex - last.readableBytes)
+        self.begin(length: response.readableBytes) { self.send(last) }
+        self.send(start)
+        if self.isWritable { self.send(last) }
     }
 }
 

@@ -461,7 +461,7 @@ extension Metric {
         Metric(
             .counter,
             "tern_response_budget_ended_reads_total",
-            "Stalled reads and watch streams that were ended to make room."
+            "Stalled responses and watch streams that were ended to make room."
         ) { $0.budget.endedCount },
     ]
 

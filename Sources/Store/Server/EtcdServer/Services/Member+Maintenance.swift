@@ -10,7 +10,7 @@ import ReplicaCore
 
 extension Member {
     func defragment(_ request: DefragmentRequest, _ call: Call) {
-        self.defragment(by: call.caller) { failure in
+        self.defragment(by: call.caller, while: { call.way.isOpen }) { failure in
             if let failure { return self.refuse(call, failure) }
             // No version of etcd gives this answer a header.
             self.reply(to: call, with: DefragmentResponse())
@@ -19,13 +19,20 @@ extension Member {
 
     /// Rewrites the database without its gaps while reads and writes go on.
     ///
-    /// A compaction finishes first, or the copy would keep the rows that it has yet to delete.
-    func defragment(by caller: Caller, then done: @escaping (_ failure: GRPCError?) -> Void) {
+    /// A compaction finishes first, or the copy would keep the rows that it has yet to delete. If the
+    /// caller leaves meanwhile, nothing is rewritten.
+    func defragment(
+        by caller: Caller,
+        while isWanted: @escaping () -> Bool,
+        then done: @escaping (_ failure: GRPCError?) -> Void
+    ) {
         guard self.core.keyspace.isCompacting else { return self.defragmentNow(by: caller, done) }
         // The barrier checks the caller's rights, before any reader is given up for it.
         self.ask(.commitBarrier, by: caller) { outcome in
             if case .failed(let error) = outcome { return done(self.status(error)) }
-            self.awaitCompaction { self.defragmentNow(by: caller, done) }
+            self.awaitCompaction(while: isWanted) {
+                if isWanted() { self.defragmentNow(by: caller, done) } else { done(.callerLeft) }
+            }
         }
     }
 

@@ -15,13 +15,20 @@ final class WatchStream: StreamHandler {
     private let stream: any StreamOutlet
     private let number: UInt64
     private var leaderBound: UInt64?
-    /// Counts what the port holds during a pause; made at the first one.
+    /// Learns what the port has sent, and counts the rest during a pause. Nil once the stream is closed.
     private var share: ResponseShare?
     /// Whether the port is full.
     private var isPaused = false
-    /// An upper limit for the bytes that the port holds, beside the shared events of a pause.
-    private var unsentBytes = 0
+    /// All bytes that the port was given.
+    private var givenBytes = 0
+    /// The memory that the port holds during a pause, beside the shared events.
+    private var heldBytes = 0
     private var turn = Turn.none
+
+    /// What gRPC puts before a message.
+    private static let prefixBytes = 5
+    /// What a stream can have unsent without a pause: one buffer in the port, and one on the way there.
+    private static let backlogBytesMax = 2 * SendWindow.bytesMax
 
     /// Its right to large messages while the budget has no room for them.
     private enum Turn {
@@ -38,6 +45,9 @@ final class WatchStream: StreamHandler {
         member.lastWatchStream += 1
         self.number = member.lastWatchStream
         member.watchStreams[self.number] = self
+        let share = member.budget.share(0, in: self.account)
+        self.share = share
+        stream.hold(share)
         self.leaderBound = member.bindToLeader(stream)
     }
 
@@ -65,9 +75,8 @@ final class WatchStream: StreamHandler {
         let bytes = message.readableBytes + (events?.count ?? 0)
         if self.isPaused || !self.stream.isWritable {
             self.pause(holding: message, events, &shared)
-        } else {
-            self.unsentBytes = min(self.unsentBytes + bytes, ResponseBudget.smallBytesMax)
         }
+        self.givenBytes += Self.prefixBytes + bytes
         guard case .granted(.some) = self.turn else { return }
         let isBehind = self.member.core.keyspace.hasWatchersBehind(on: self.number)
         if bytes > ResponseBudget.smallBytesMax || !isBehind { self.turn = .granted(reserved: nil) }
@@ -78,12 +87,17 @@ final class WatchStream: StreamHandler {
         _ events: SharedBytes?,
         _ shared: inout SharedEvents
     ) {
-        let (budget, share) = (self.member.budget, self.share ?? self.makeShare())
-        self.unsentBytes += message.readableBytes
+        guard let share = self.share else { return }
+        let (budget, account) = (self.member.budget, self.account)
+        if !self.isPaused {
+            // The counts differ where the port sends other bytes than it gets: JSON, or an election's leaders.
+            self.heldBytes = min(max(0, self.givenBytes - share.takenBytes), Self.backlogBytesMax)
+        }
+        self.heldBytes += account.memory(for: message.readableBytes)
         if let events { budget.keep(shared.share(of: events, in: budget), for: share) }
         // The gateway holds the text of one event at a time.
         let textBytes = self.stream.context.isJSON ? events?.blocks.lazy.map(\.count).max() : nil
-        budget.resize(share, to: self.unsentBytes + (textBytes ?? 0))
+        budget.resize(share, toMemory: self.heldBytes + account.memory(for: textBytes ?? 0))
         guard !self.isPaused else { return }
         self.isPaused = true
         self.updateBlocking()
@@ -91,13 +105,6 @@ final class WatchStream: StreamHandler {
 
     private var account: ResponseAccount {
         ResponseAccount(.watch, of: .init(of: self.stream.context), isStreaming: true)
-    }
-
-    private func makeShare() -> ResponseShare {
-        let share = self.member.budget.share(0, in: self.account)
-        self.share = share
-        self.stream.hold(share)
-        return share
     }
 
     /// Called when the core has blocked the stream, because a message of this size has no room.
@@ -126,7 +133,7 @@ final class WatchStream: StreamHandler {
     func becameWritable() {
         // A message may have filled the port again while this call was on its way.
         guard self.isPaused, self.stream.isWritable else { return }
-        (self.isPaused, self.unsentBytes) = (false, 0)
+        self.isPaused = false
         self.emptyShare()
         self.updateBlocking()
     }

@@ -93,7 +93,7 @@ extension Member {
                 return done()
             }
             let compactRevision = self.core.keyspace.compactRevision
-            self.defragment(by: .member) { failure in
+            self.defragment(by: .member, while: { true }) { failure in
                 self.autoDefragmentation.isAnnounced = false
                 if failure == nil {
                     self.autoDefragmentation.last = (compactRevision, self.space.inUse)

@@ -68,9 +68,37 @@ import Testing
             #expect(shares.count == 1_000)
             #expect(budget.admit(64 << 10, to: connections[0].account(kind)) == nil)
             for share in shares { share.noteOutput(sentBytes: 0, hasUnsent: true) }
-            budget.endStalledReads(at: Self.afterStall)
+            budget.endStalledResponses(at: Self.afterStall)
             #expect((budget.endedCount == 0) == (kind == .write))
             withExtendedLifetime((held, shares)) {}
+        }
+    }
+
+    @Test func `a huge write holds up only other large ones, and only until it has stalled`()
+        async throws
+    {
+        try await Self.withBudget { budget in
+            let connections = (0..<3).map { _ in Connection() }
+            func account(_ place: Int, _ bytes: Int) -> ResponseAccount {
+                let client = ResponseAccount.Client(
+                    connection: ObjectIdentifier(connections[place])
+                )
+                return ResponseAccount(writeReturning: bytes, of: client)
+            }
+            let huge = 100 * Self.mebibyte
+            var shares = [try #require(budget.admit(huge, to: account(0, huge)))]
+            shares[0].noteOutput(sentBytes: 0, hasUnsent: true)
+            #expect(budget.admit(Self.mebibyte, to: account(1, Self.mebibyte)) != nil)
+            #expect(budget.admit(huge, to: account(2, huge)) == nil)
+            budget.wait(for: huge, in: account(2, huge)) {
+                true
+            } then: {
+                shares.append($0)
+            }
+            budget.endStalledResponses(at: MonotonicClock.now())
+            #expect(budget.endedCount == 0 && shares.count == 1)
+            budget.endStalledResponses(at: Self.afterStall)
+            #expect(budget.endedCount == 1 && shares.count == 2)
         }
     }
 
@@ -147,7 +175,7 @@ import Testing
             } then: {
                 streams.append($0)
             }
-            budget.endStalledReads(at: Self.afterStall)
+            budget.endStalledResponses(at: Self.afterStall)
             #expect(streams.count == 41)
         }
     }
@@ -179,7 +207,7 @@ import Testing
             var (shares, connections) = Self.fill(budget)
             for share in shares[..<20] { share.noteOutput(sentBytes: 0, hasUnsent: true) }
             shares.removeLast()
-            budget.endStalledReads(at: Self.afterStall)
+            budget.endStalledResponses(at: Self.afterStall)
             #expect(budget.endedCount == 0)
             connections += [Connection(), Connection()]
             for connection in connections[40...] {
@@ -189,9 +217,9 @@ import Testing
                     shares.append($0)
                 }
             }
-            budget.endStalledReads(at: MonotonicClock.now())
+            budget.endStalledResponses(at: MonotonicClock.now())
             #expect(budget.endedCount == 0 && shares.count == 40)
-            budget.endStalledReads(at: Self.afterStall)
+            budget.endStalledResponses(at: Self.afterStall)
             #expect(budget.endedCount == 2 && shares.count == 41)
         }
     }
@@ -227,10 +255,10 @@ import Testing
             }
             var watches = (0..<19).map { _ in stall() }
             let held = Self.fill(budget)
-            budget.endStalledReads(at: Self.afterStall)
+            budget.endStalledResponses(at: Self.afterStall)
             #expect(held.0.count == 40 && budget.endedCount == 0)
             watches += [stall(), stall()]
-            budget.endStalledReads(at: Self.afterStall)
+            budget.endStalledResponses(at: Self.afterStall)
             #expect(budget.endedCount == 2)
             withExtendedLifetime((watches, held)) {}
         }

@@ -106,6 +106,12 @@ extension RelayedCall: CallOutlet {
         self.link.toClient.send { self.deliver() }
     }
 
+    func succeed(_ response: ResponseBytes, ofWriteWith share: ResponseShare) {
+        guard self.isOpen else { return }
+        self.close()
+        self.link.toClient.send { self.port.succeed(response, ofWriteWith: share) }
+    }
+
     func hold(_ share: ResponseShare) { self.link.toClient.send { self.port.hold(share) } }
 }
 
