@@ -32,6 +32,7 @@ let arguments: Target.Dependency = .product(
     name: "ArgumentParser",
     package: "swift-argument-parser"
 )
+let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 
 /// A target has the name of its folder.
@@ -103,6 +104,7 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections.git", from: "1.6.0"),
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     ],
     targets: [
@@ -163,10 +165,10 @@ let package = Package(
         core("Store/Core/PlantedBugs"),
         core("Store/Core/Access", ["Basics", "EtcdAPI", "PlantedBugs"]),
         core("Store/Core/Bolt", ["Basics", "StoreBasics"]),
-        core("Store/Core/MVCC", ["Basics", "EtcdAPI", "PlantedBugs", "StoreBasics"]),
+        core("Store/Core/MVCC", ["Basics", "EtcdAPI", "PlantedBugs", "StoreBasics", heap]),
         core("Store/Core/Raft", ["Basics", "PlantedBugs", "StoreBasics"]),
         core("Store/Core/Storage", ["Basics", "PlantedBugs", "Raft", "StoreBasics"]),
-        core("Store/Core/V2", ["Basics"]),
+        core("Store/Core/V2", ["Basics", heap]),
         core(
             "Store/Core/ReplicaCore",
             [
@@ -187,7 +189,7 @@ let package = Package(
         // From a history to its typed events, its times, its verdict and the advice.
         core(
             "Lab/Core/LabEvents",
-            ["ClusterModel", "Faults", "Histories", "TerminalText", "Workloads"]
+            ["Basics", "ClusterModel", "Faults", "Histories", "TerminalText", "Workloads"]
         ),
         core(
             "Lab/Core/Timelines",
@@ -216,7 +218,7 @@ let package = Package(
             [
                 "Access", "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "LabEvents",
                 "MVCC", "Raft", "ReplicaCore", "Storage", "StoreBasics", "Verdicts",
-                "WorkloadMessages", "Workloads",
+                "WorkloadMessages", "Workloads", heap,
             ]
         ),
 
@@ -250,10 +252,10 @@ let package = Package(
                 "Storage", "StoreBasics", "StorePlatform", "V2",
             ]
         ),
-        edge("Shared/TLS", ["COpenSSL", "COpenSSLExit", "CResolver"] + nio),
+        edge("Shared/TLS", ["Basics", "COpenSSL", "COpenSSLExit", "CResolver"] + nio),
         edge("Shared/HTTP", ["Basics", "TLS", nioHTTP] + nio),
         edge("Store/Server/PeerTransport", ["Basics", "HTTP", "Raft", "TLS", nioHTTP] + nio),
-        edge("Shared/GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
+        edge("Shared/GRPCTransport", ["Basics", "CNGHTTP2", "TLS", heap] + nio),
         edge("Client/EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
         edge(
             "Client/EtcdCtl",
@@ -314,7 +316,7 @@ let package = Package(
             "Lab/Runner/Chaos",
             [
                 "Basics", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "Faults", "LabPlatform",
-                "Launchers", "Platform", "TLS", "Tracing",
+                "Launchers", "Platform", "TLS", "Tracing", heap,
             ]
                 + nio
         ),

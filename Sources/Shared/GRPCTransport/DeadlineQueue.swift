@@ -1,7 +1,7 @@
-import Basics
+import HeapModule
 import NIOCore
 
-/// When which streams expire: a binary heap with one timer for a whole connection.
+/// When which streams expire: a heap with one timer for a whole connection.
 ///
 /// A timer per call would cost more than the call. Entries of calls that ended stay until they
 /// come to the top; the slot's generation tells them apart.
@@ -15,20 +15,20 @@ struct DeadlineQueue {
 
     private var heap = Heap<Entry>()
 
-    var next: NIODeadline? { self.heap.first?.deadline }
+    var next: NIODeadline? { self.heap.min?.deadline }
 
     mutating func insert(_ deadline: NIODeadline, _ key: StreamKey) {
-        self.heap.push(Entry(deadline: deadline, key: key))
+        self.heap.insert(Entry(deadline: deadline, key: key))
     }
 
     mutating func popExpired(at now: NIODeadline) -> StreamKey? {
         guard let next, next <= now else { return nil }
-        return self.heap.pop()?.key
+        return self.heap.removeMin().key
     }
 
     /// Removes entries at the front that `isLive` no longer wants, so that the timer can sleep.
     mutating func dropDead(_ isLive: (StreamKey) -> Bool) {
-        while let first = self.heap.first, !isLive(first.key) { self.heap.pop() }
+        while let first = self.heap.min, !isLive(first.key) { self.heap.removeMin() }
     }
 }
 

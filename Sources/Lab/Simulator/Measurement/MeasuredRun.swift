@@ -45,7 +45,7 @@ private struct SimulatedLab {
     private(set) var roles: RolePolls
     private let world: World
     private var random: SeededRandom
-    private var agenda = Heap<(time: Int64, action: Action)>()
+    private var agenda = EventQueue<Action>()
     private var tracker: LeaderTracker
     /// For each node, the last life that a poll found, and from when it answers; nil once it has.
     private var starts: [(life: UInt32?, readyAt: Int64?)]
@@ -82,7 +82,7 @@ private struct SimulatedLab {
     mutating func run() {
         let world = self.world
         while world.violation == nil, world.phase != .over,
-            let (time, action) = self.agenda.pop(by: { $0.time < $1.time })
+            let (time, action) = self.agenda.pop()
         {
             world.run(for: time - world.now)
             self.perform(action)
@@ -91,7 +91,7 @@ private struct SimulatedLab {
     }
 
     private mutating func plan(_ action: Action, at time: Int64) {
-        self.agenda.push((time, action)) { $0.time < $1.time }
+        self.agenda.push(action, at: time)
     }
 
     private mutating func perform(_ action: Action) {

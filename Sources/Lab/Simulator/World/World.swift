@@ -31,7 +31,7 @@ package final class World {
 
     let options: SwarmOptions
     var random: SeededRandom
-    var queue = EventQueue()
+    var queue = EventQueue<Event>()
     /// Nanoseconds since the run began.
     var now: Int64 = 0
     var digest = Digest()

@@ -1,4 +1,4 @@
-import Basics
+import HeapModule
 
 /// Nodes by their paths, and when they expire.
 ///
@@ -30,7 +30,7 @@ struct V2Tree: Sendable {
     func children(of path: V2Path) -> [V2Path] { self.children[path]?.sorted() ?? [] }
 
     var nextExpiry: (moment: Int64, path: V2Path)? {
-        self.expiries.first.map { ($0.moment, $0.path) }
+        self.expiries.min.map { ($0.moment, $0.path) }
     }
 
     /// Adds or replaces a node.
@@ -43,7 +43,7 @@ struct V2Tree: Sendable {
         self.bytes += V2Node.bytes(path, node.value)
         if let moment = node.expiry {
             self.expiringCount += 1
-            self.expiries.push(Expiry(moment: moment, path: path))
+            self.expiries.insert(Expiry(moment: moment, path: path))
         }
         self.tidyExpiries()
     }
@@ -75,12 +75,12 @@ struct V2Tree: Sendable {
         if self.expiries.count > 2 * self.expiringCount + 64 {
             var (old, last) = (self.expiries, Expiry?.none)
             self.expiries = Heap()
-            while let next = old.pop() {
-                if self.holds(next), next != last { self.expiries.push(next) }
+            while let next = old.popMin() {
+                if self.holds(next), next != last { self.expiries.insert(next) }
                 last = next
             }
         }
-        while let first = self.expiries.first, !self.holds(first) { self.expiries.pop() }
+        while let first = self.expiries.min, !self.holds(first) { self.expiries.removeMin() }
     }
 
     private func holds(_ expiry: Expiry) -> Bool {

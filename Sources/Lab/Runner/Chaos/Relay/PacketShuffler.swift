@@ -1,4 +1,5 @@
 package import Basics
+import HeapModule
 
 /// Holds some packets of one link for a random time, so that later ones overtake them.
 ///
@@ -6,14 +7,16 @@ package import Basics
 /// as a whole: it alternates at random between periods in which it passes and in which it waits.
 /// Times are in nanoseconds.
 package struct PacketShuffler {
-    private struct Entry {
+    private struct Entry: Comparable {
         let frame: RelayedFrame
         let due: Int64
         /// Keeps the segments of a connection in order.
         let number: Int
 
-        func precedes(_ other: Entry) -> Bool {
-            (self.due, self.number) < (other.due, other.number)
+        static func == (left: Entry, right: Entry) -> Bool { left.number == right.number }
+
+        static func < (left: Entry, right: Entry) -> Bool {
+            (left.due, left.number) < (right.due, right.number)
         }
     }
 
@@ -58,12 +61,12 @@ package struct PacketShuffler {
     }
 
     /// The time at which the first held packet is due.
-    package var nextDue: Int64? { self.entries.first.map { min($0.due, self.releasedAt ?? .max) } }
+    package var nextDue: Int64? { self.entries.min.map { min($0.due, self.releasedAt ?? .max) } }
 
     /// Removes the first held packet if it is due.
     package mutating func take(at now: Int64) -> RelayedFrame? {
         guard let due = self.nextDue, due <= now else { return nil }
-        return self.entries.pop { $0.precedes($1) }?.frame
+        return self.entries.removeMin().frame
     }
 
     private mutating func period(of connection: UInt32, at now: Int64) -> (end: Int64, holds: Bool)
@@ -81,6 +84,6 @@ package struct PacketShuffler {
 
     private mutating func hold(_ frame: RelayedFrame, until due: Int64) {
         self.count += 1
-        self.entries.push(Entry(frame: frame, due: due, number: self.count)) { $0.precedes($1) }
+        self.entries.insert(Entry(frame: frame, due: due, number: self.count))
     }
 }

@@ -1,5 +1,6 @@
 public import Basics
 import EtcdAPI
+import HeapModule
 import StoreBasics
 
 /// The work limit for one step of a range.
@@ -61,15 +62,24 @@ public struct LongRange: Sendable {
     /// When sorting by value, the values of the keys in `found` that are not in a run yet.
     var values: [[UInt8]] = []
     var valueBytes = 0
-    /// The sorted runs of `found`, and a merge heap of those that still have keys.
-    var runs: [Run] = []
-    var heap = Heap<Int>()
+    /// The sorted runs of `found` that still have keys.
+    var runs = Heap<Run>()
 
-    struct Run: Sendable {
+    /// Runs are ordered by their first remaining keys.
+    struct Run: Comparable, Sendable {
         /// The indices in `found` of the run's remaining keys.
-        var keys: Range<Int>
-        /// When sorting by value, the value of the first remaining key.
-        var value: [UInt8]
+        let keys: Range<Int>
+        /// What the first of them is sorted by: a number or its value. The other is 0 or empty.
+        let number: Int64
+        let value: [UInt8]
+        let isDescending: Bool
+
+        static func < (left: Run, right: Run) -> Bool {
+            let (low, high) = left.isDescending ? (right, left) : (left, right)
+            if low.number != high.number { return low.number < high.number }
+            if low.value != high.value { return ByteOrder.precedes(low.value, high.value) }
+            return left.keys.lowerBound < right.keys.lowerBound
+        }
     }
 
     init(
@@ -108,7 +118,7 @@ public struct LongRange: Sendable {
     /// The memory that sorting takes between steps.
     var sortingBytes: Int {
         let keyBytes = self.found.count * MemoryLayout<FoundKey>.stride
-        return self.runs.reduce(keyBytes) { $0 + $1.value.count }
+        return self.runs.unordered.reduce(keyBytes) { $0 + $1.value.count }
     }
 
     var knowsEnough: Bool { self.passed >= self.wanted && self.knownCount != nil }
@@ -156,7 +166,6 @@ extension Keyspace {
         if range.next != nil {
             guard self.walk(&range, limit, start, into: &writer) else { return false }
             range.next = nil
-            if !range.isInOrder, !range.request.countOnly { range.beginMerge() }
             // Buffered keys are merged in later steps. A count-only or key-ordered range is
             // complete here.
             if !range.found.isEmpty { return false }
@@ -250,11 +259,11 @@ extension Keyspace {
         into writer: inout WireWriter
     ) -> Bool {
         var keysLeft = limit.keys
-        while range.answered < range.request.keyLimit, let run = range.heap.first {
+        while range.answered < range.request.keyLimit, let run = range.runs.min {
             let bytes = writer.bytes.count - start + self.deferral.byteCount + range.unwrittenBytes
             guard keysLeft > 0, bytes < limit.bytes else { return false }
             keysLeft -= 1
-            let key = range.found[range.runs[run].keys.lowerBound]
+            let key = range.found[run.keys.lowerBound]
             self.answer(key, &range, into: &writer)
             self.advance(&range, run)
         }
@@ -262,14 +271,15 @@ extension Keyspace {
     }
 
     /// Advances the run at the top of the merge heap to its next key.
-    private func advance(_ range: inout LongRange, _ run: Int) {
-        range.runs[run].keys.removeFirst()
-        if let next = range.runs[run].keys.first {
-            if range.request.sortTarget == .value {
-                range.runs[run].value = self.value(range.found[next])
-            }
+    private func advance(_ range: inout LongRange, _ run: LongRange.Run) {
+        let rest = run.keys.dropFirst()
+        guard let next = rest.first else {
+            range.runs.removeMin()
+            return
         }
-        range.reorder(run)
+        let value = range.request.sortTarget == .value ? self.value(range.found[next]) : []
+        let advanced = range.run(of: rest, firstValue: value)
+        range.runs.replaceMin(with: advanced)
     }
 }
 
@@ -287,7 +297,17 @@ extension LongRange {
         case .value: first = self.sortByValue(keys)
         default: self.sortByNumber(keys)
         }
-        self.runs.append(Run(keys: keys, value: first))
+        let run = self.run(of: keys, firstValue: first)
+        self.runs.insert(run)
+    }
+
+    fileprivate func run(of keys: Range<Int>, firstValue: [UInt8]) -> Run {
+        let target = self.request.sortTarget
+        // The scan is in key order, so the position of a run stands for its keys.
+        let number =
+            target == .key
+            ? Int64(keys.lowerBound) : target.number?(self.found[keys.lowerBound].state) ?? 0
+        return Run(keys: keys, number: number, value: firstValue, isDescending: self.isDescending)
     }
 
     private mutating func sortByNumber(_ keys: Range<Int>) {
@@ -310,43 +330,5 @@ extension LongRange {
         self.values.removeAll(keepingCapacity: true)
         self.valueBytes = 0
         return pairs[0].1
-    }
-
-    /// Builds the merge heap from the runs.
-    fileprivate mutating func beginMerge() {
-        var heap = Heap<Int>()
-        for run in self.runs.indices { heap.push(run) { self.precedes($0, $1) } }
-        self.heap = heap
-    }
-
-    /// Restores heap order after the top run has advanced, and removes that run if it is exhausted.
-    fileprivate mutating func reorder(_ run: Int) {
-        // The comparator reads `self`, so move the heap out to avoid overlapping access.
-        var heap = Heap<Int>()
-        swap(&heap, &self.heap)
-        if self.runs[run].keys.isEmpty {
-            heap.pop { self.precedes($0, $1) }
-        } else {
-            heap.replaceFirst(with: run) { self.precedes($0, $1) }
-        }
-        self.heap = heap
-    }
-
-    /// Whether the next key of a run comes before that of another.
-    private func precedes(_ left: Int, _ right: Int) -> Bool {
-        let order: Int
-        switch self.request.sortTarget {
-        case .key: return left > right
-        case .value:
-            let (a, b) = (self.runs[left].value, self.runs[right].value)
-            order = ByteOrder.compare(a.span, b.span)
-        default:
-            guard let number = self.request.sortTarget.number else { return left < right }
-            let a = number(self.found[self.runs[left].keys.lowerBound].state)
-            let b = number(self.found[self.runs[right].keys.lowerBound].state)
-            order = a < b ? -1 : a > b ? 1 : 0
-        }
-        if order == 0 { return left < right }
-        return self.isDescending ? order > 0 : order < 0
     }
 }

@@ -1,5 +1,5 @@
-import Basics
 import EtcdAPI
+import HeapModule
 import StoreBasics
 
 #if PlantedBugs
@@ -139,7 +139,7 @@ extension Lessor {
         guard self.queue.count > 2 * self.leases.count + 64 else { return }
         self.queue = Heap()
         for id in self.leases.keys.sorted() {
-            if let tick = self.leases[id]?.queued { self.queue.push(Deadline(tick: tick, id: id)) }
+            if let tick = self.leases[id]?.queued { self.queue.insert(Deadline(tick: tick, id: id)) }
         }
     }
 
@@ -238,7 +238,7 @@ extension Lessor {
     /// Whether any lease is past its deadline.
     public mutating func hasOverdue() -> Bool {
         self.requeueRenewed()
-        return self.queue.first.map { $0.tick <= self.now } ?? false
+        return self.queue.min.map { $0.tick <= self.now } ?? false
     }
 
     /// Resets an expired lease to its full TTL, unless it is being revoked.
@@ -254,7 +254,7 @@ extension Lessor {
     /// Whether leadership must be confirmed again before the next expired lease can be revoked.
     public mutating func needsConfirmation() -> Bool {
         self.requeueRenewed()
-        guard self.isPrimary, let first = self.queue.first else { return false }
+        guard self.isPrimary, let first = self.queue.min else { return false }
         return first.tick <= self.now && first.tick > self.confirmed
     }
 
@@ -273,8 +273,8 @@ extension Lessor {
         var expired: [Int64] = []
         while expired.count < limit {
             self.requeueRenewed()
-            guard let first = self.queue.first, first.tick <= self.confirmed else { break }
-            self.queue.pop()
+            guard let first = self.queue.min, first.tick <= self.confirmed else { break }
+            self.queue.removeMin()
             let retry = self.now + self.settings.retryTicks
             self.leases[first.id]?.retry = retry
             self.enqueue(first.id, at: retry)
@@ -327,20 +327,20 @@ extension Lessor {
 
     private mutating func enqueue(_ id: Int64, at tick: UInt64) {
         self.leases[id]?.queued = tick
-        self.queue.push(Deadline(tick: tick, id: id))
+        self.queue.insert(Deadline(tick: tick, id: id))
     }
 
     /// Advances the queue until its head is an expired lease or lies in the future.
     private mutating func requeueRenewed() {
-        while let first = self.queue.first, first.tick <= self.now {
+        while let first = self.queue.min, first.tick <= self.now {
             guard let lease = self.leases[first.id], lease.queued == first.tick,
                 let deadline = lease.retry == 0 ? lease.deadline : lease.retry
             else {
-                self.queue.pop()
+                self.queue.removeMin()
                 continue
             }
             if deadline == first.tick { return }
-            self.queue.pop()
+            self.queue.removeMin()
             self.enqueue(first.id, at: deadline)
         }
     }
