@@ -1,5 +1,6 @@
 // LibYAML's parser without its header, whose types would clash with those of the copy in Yams.
-// This target links no library: `ternd` uses the system's, and `tern` uses that copy (decision 0010).
+// This target links no library: `ternd` uses the system's, and `tern` uses that copy.
+// See "No Foundation in ternd" in Sources/Store/README.md.
 #pragma once
 
 #include <stdbool.h>

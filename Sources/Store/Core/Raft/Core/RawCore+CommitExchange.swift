@@ -2,10 +2,11 @@
 import PlantedBugs
 #endif
 
-/// How members without a leader tell each other that a membership change is committed; see decision 0006.
+/// How members without a leader tell each other that a membership change is committed.
 ///
 /// The voter with the longest log may have missed that commit. It would then take itself for a learner, or wait
-/// for a majority of the former voters, and refuse every other candidate.
+/// for a majority of the former voters, and refuse every other candidate. See "A missed commit" in
+/// `Sources/Store/README.md`.
 ///
 /// Messages about votes use fields that etcd ignores in them:
 ///

@@ -27,7 +27,8 @@ extension RawCore {
     ///
     /// A leader appends a change only after it has applied the previous one, so the log proves that
     /// commit even if the commit index was lost. A candidate is then at most one change behind its
-    /// log, which keeps majorities overlapping. See decision 0017.
+    /// log, which keeps majorities overlapping. See "Recovery of a lost hard state" in
+    /// `Sources/Store/README.md`.
     mutating func commitEarlierChanges() {
         #if PlantedBugs
         if PlantedBug.campaignTwoChangesBehind.isAlive { return }

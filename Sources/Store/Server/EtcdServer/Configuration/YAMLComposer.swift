@@ -2,7 +2,8 @@ import YAMLChecks
 
 /// Builds the tree of a YAML document.
 ///
-/// Yams would add Foundation and ICU to `ternd` (decision 0010).
+/// Yams would add Foundation and ICU to `ternd`; see "No Foundation in ternd" in
+/// `Sources/Store/README.md`.
 struct YAMLComposer {
     enum Failure: Error {
         case limit(YAMLLimits.Violation)
