@@ -77,7 +77,7 @@ import Testing
                 Error: invalid txn request: put cut "1 (unclosed quote or invalid escape: put cut "1)
                 [3]
                 $ printf '\nput cut 1\n\n\n' | iconv -t UTF-16 | ternctl txn
-                Error: the input is UTF-16; save it as UTF-8
+                Error: cannot read the input: the text is UTF-16; use UTF-8
                 [3]
                 $ ternctl get cut
                 """#

@@ -1,3 +1,4 @@
+import Basics
 import Glibc
 import Platform
 import Synchronization
@@ -31,14 +32,13 @@ enum Console {
 
     /// The next line, without its end and a byte-order mark; nil at the end of the input.
     static func readLine() throws(Failure) -> [UInt8]? {
-        var line = try self.read(through: 0x0A)[...]
+        let line = try self.read(through: 0x0A)
         guard !line.isEmpty else { return nil }
-        if line.starts(with: [0xFF, 0xFE]) || line.starts(with: [0xFE, 0xFF]) {
-            throw Failure("the input is UTF-16; save it as UTF-8", .invalidInput)
+        do {
+            return try TextDecoder.line(line[...])
+        } catch {
+            throw Failure("cannot read the input: \(error)", .invalidInput)
         }
-        line.trimPrefix([0xEF, 0xBB, 0xBF])
-        for end: UInt8 in [0x0A, 0x0D] where line.last == end { line.removeLast() }
-        return Array(line)
     }
 
     /// Asks for a line that a terminal does not show; unless `isRequired`, the end of the input is an

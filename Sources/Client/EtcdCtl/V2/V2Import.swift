@@ -35,7 +35,7 @@ enum V2Import {
     ) { invocation in
         let path = invocation.text(file)
         guard !path.isEmpty else { throw Failure(bare: "no snapshot file provided (use --snap)") }
-        let text = try SavedText.decode(Files.read(path, bytesMax: 1 << 30))
+        let text = try TextDecoder.string(Files.read(path, bytesMax: 1 << 30))
         guard let root = JSONText(reading: Array(text.utf8))?["Root"], !root.isNull else {
             throw Failure(
                 bare: """

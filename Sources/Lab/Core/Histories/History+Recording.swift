@@ -124,6 +124,11 @@ extension History {
         self.operations[id].error = error
         self.operations[id].ret = outcome == .info ? .max : time
         self.operations[id].completion = time
+        guard outcome == .info, time <= self.operations[id].call else { return }
+        // A history may give the call's time for an unknown end. Any error but a timeout may have come at once.
+        if ![.noError, .simulatedTimeout].contains(self.errorKind(of: self.operations[id])) {
+            self.operations[id].completion = self.operations[id].call + 1
+        }
     }
 
     /// Appends a request that is no transaction; see `Operation.argument`.

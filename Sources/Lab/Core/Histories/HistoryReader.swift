@@ -87,8 +87,6 @@ public struct HistoryReader: Sendable {
 
     private mutating func record() throws(HistoryError) {
         self.line += 1
-        // An editor may have put a byte order mark before the text.
-        if self.line == 1 { _ = self.json.word("\u{FEFF}") }
         let start = self.json.position
         do {
             if self.isAtLineEnd() { return }
@@ -406,11 +404,7 @@ extension HistoryReader {
             self.history.complete(id, with: answer, at: time)
             return
         }
-        self.history.operations[id].isOpen = false
-        self.history.operations[id].outcome = outcome
-        self.history.operations[id].error = line.error
-        self.history.operations[id].ret = outcome == .info ? .max : time
-        self.history.operations[id].completion = time
+        self.history.complete(id, outcome: outcome, error: line.error, at: time)
         self.history.operations[id].revision = line.revision
         self.history.operations[id].term = line.term
         self.history.operations[id].succeeded = line.succeeded

@@ -32,6 +32,24 @@ extension LeaderClaim: RunEvent {
     }
 }
 
+extension History {
+    /// The pause between two polls of a member's role, in nanoseconds.
+    package var pollInterval: Int64 {
+        self.hasEtcdAPI ? LeaderTracker.pollInterval : RoleTracker.pollInterval
+    }
+
+    /// The claims in the order of their events.
+    package var recordedClaims: [LeaderClaim] {
+        self.events(of: LeaderClaim.self).map { _, recorded in
+            // An older history does not record other roles, so the poll before a claim counts as one.
+            guard recorded.after == nil, recorded.followedAt == nil else { return recorded }
+            var claim = recorded
+            claim.followedAt = claim.since - 2 * self.pollInterval
+            return claim
+        }
+    }
+}
+
 /// The event `failedPolls` replaces an earlier one with the same member and `since`.
 extension FailedPolls: RunEvent {
     package static let eventName = "failedPolls"

@@ -1,3 +1,5 @@
+import Basics
+
 /// Splits the output of a service into lines of a limited length.
 ///
 /// A long line is cut, but keeps the first later part that may be a line for the lab.
@@ -19,7 +21,9 @@ package struct OutputLines: Sendable {
             if byte == 10, self.lastByte == 13 { continue }
             if byte == 10 || byte == 13 {
                 self.cut(keepingLast: 0)
-                lines.append(String(decoding: self.line, as: UTF8.self))
+                // A service may print any bytes.
+                let text = (try? TextDecoder.line(self.line[...])) ?? self.line
+                lines.append(String(decoding: text, as: UTF8.self))
                 self.line.removeAll(keepingCapacity: true)
             } else if self.line.count < 2 * Self.lineBytesMax {
                 self.line.append(byte)

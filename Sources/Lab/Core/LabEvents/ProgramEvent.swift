@@ -72,7 +72,7 @@ package struct ProgramEvent: RunEvent, Hashable {
     }
 
     private static func words(of line: String) -> [Substring] {
-        line.split { $0.isWhitespace || $0 == "\u{FEFF}" }
+        line.split(whereSeparator: \.isWhitespace)
     }
 
     /// Whether a word has the `tern:` with which a line for the lab begins.

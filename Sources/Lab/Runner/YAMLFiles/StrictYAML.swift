@@ -53,10 +53,10 @@ package enum StrictYAML {
             )
         }
         do throws(UndecodableText) {
-            return try SavedText.decode(bytes)
+            return try TextDecoder.string(bytes)
         } catch {
             let place = SourcePosition(file: path, line: error.line, column: error.column)
-            throw YAMLError([YAMLProblem(place, error.reason)])
+            throw YAMLError([YAMLProblem(place, error.description)])
         }
     }
 

@@ -1,3 +1,4 @@
+import Basics
 import COpenSSL
 
 /// The blocks of a PEM file, as Go's `encoding/pem` finds them: text and damaged blocks are skipped.
@@ -19,13 +20,12 @@ package struct PEM {
     private static let begin = Array("-----BEGIN ".utf8)
     private static let end = Array("-----END ".utf8)
     private static let dashes = Array("-----".utf8)
-    private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     init(_ content: [UInt8]) {
         var open: (label: ArraySlice<UInt8>, hasHeaders: Bool, body: [UInt8])?
         var markers = 0
         for var line in content.split(separator: 0x0A, omittingEmptySubsequences: false) {
-            if line.starts(with: Self.byteOrderMark) { line = line.dropFirst(3) }
+            if let text = try? TextDecoder.line(line) { line = text[...] }
             while let last = line.last, Self.isSpace(last) { line = line.dropLast() }
             if line.starts(with: Self.begin) || line.starts(with: Self.end) { markers += 1 }
             if let label = Self.label(of: line, after: Self.begin) {

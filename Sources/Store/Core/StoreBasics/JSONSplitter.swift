@@ -17,8 +17,7 @@ package struct JSONSplitter {
     package mutating func take(_ byte: UInt8) throws(JSONError) -> [UInt8]? {
         defer { self.offset += 1 }
         guard self.depth > 0 || byte == UInt8(ascii: "{") else {
-            let isMark = self.offset < 3 && byte == [0xEF, 0xBB, 0xBF][self.offset]
-            guard isMark || JSONReader.isSpace(byte) else {
+            guard JSONReader.isSpace(byte) else {
                 throw JSONError(expected: "an object in UTF-8", offset: self.offset)
             }
             return nil

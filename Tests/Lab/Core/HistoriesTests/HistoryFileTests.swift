@@ -20,16 +20,6 @@ struct HistoryFileTests {
         #expect(!read.isTruncated)
     }
 
-    @Test
-    func `a byte order mark before a history means nothing`() throws {
-        var writer = HistoryWriter()
-        writer.write(Self.example())
-        let saved = [0xEF, 0xBB, 0xBF] + writer.buffer
-        var again = HistoryWriter()
-        again.write(try HistoryReader.read(saved))
-        #expect(again.buffer == writer.buffer)
-    }
-
     static func example() -> History {
         var history = History()
         history.header = [LabEvent.Field("seed", "7"), LabEvent.Field("version", "x\n\"y\"")]

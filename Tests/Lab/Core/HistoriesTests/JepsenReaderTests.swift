@@ -49,10 +49,8 @@ import Testing
         let text = Self.transactions.replacing("\n", with: lineEnd)
         for marked in [text, "\u{FEFF}" + text] {
             let units = marked.utf16.map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
-            let encodings = [
-                Array(marked.utf8), units.flatMap(\.self), units.flatMap { $0.reversed() },
-            ]
-            for bytes in encodings {
+            let wide: [[UInt8]] = [units.flatMap(\.self), units.flatMap { $0.reversed() }]
+            for bytes in [Array(marked.utf8)] + (marked == text ? [] : wide) {
                 for size in 1...40 {
                     #expect(
                         self.words(try self.read(bytes, pieceBytes: size)) == [
@@ -189,7 +187,7 @@ import Testing
         ("jepsen.util - 0 :invoke :read nil\njepsen.util - 0 :ok :read\t", "cut off"),
         ("0 :invoke :write 1\nc1 :invoke :read nil\n", "line 2: a process must be a number"),
         ("jepsen.util - :r :invoke :read nil\n", "a process must be a number"),
-        ("{\0:", "UTF-16"),
+        ("{\0:\0", "UTF-16 without a byte order mark"),
     ])
     func `a refusal names its cause`(text: String, cause: String) throws {
         let error = try #require(throws: ImportError.self) { try self.read(text.utf8) }

@@ -6,7 +6,7 @@ import Testing
     @Test func `objects are cut apart whatever their strings hold`() throws {
         let objects = [#"{"a":{"b":"}\"\\"}}"#, "{}", #"{"c":["{"]}"#]
         var splitter = JSONSplitter()
-        let found = try ("\u{FEFF}" + objects.joined(separator: "\r\n ")).utf8.compactMap {
+        let found = try objects.joined(separator: "\r\n ").utf8.compactMap {
             try splitter.take($0).map { String(decoding: $0, as: UTF8.self) }
         }
         #expect(found == objects)

@@ -51,6 +51,7 @@ import Testing
         }
         #expect(try await fixture.members[0].read("foo") == "bar")
         for path in ["kv/put", "watch"] {
+            #expect(askHTTP(port, "POST /v3/\(path)", body: wide).contains("byte order mark"))
             let endless = Array(#"{"key":""#.utf8) + repeatElement(65, count: 1_200_000)
             #expect(askHTTP(port, "POST /v3/\(path)", body: endless).hasPrefix("429 "))
         }

@@ -90,7 +90,6 @@ extension ReviewEvidence {
                 "If zone \(critical.joined(separator: " or ")) is lost, all writes stop until it is back."
             )
         } else if self.trials(.zone).contains(where: { $0.fault.fault.has(.interruptsWrites) }) {
-            // The assessment of 0.3.0 did this.
             draft.doubts += ["The run killed the members of each zone, but a lost zone is silent."]
         } else {
             draft.figures.append(self.pause(in: .zone).map { "If a zone is lost, \($0)." })

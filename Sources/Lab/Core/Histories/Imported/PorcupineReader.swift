@@ -1,3 +1,5 @@
+import Basics
+
 /// Reads the key-value histories that Porcupine's tests use, one record a line in EDN.
 ///
 ///     {:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
@@ -19,10 +21,14 @@ package struct PorcupineReader {
     private var lineOfNil: Int?
 
     /// Reads a whole history; throws the first line that makes no sense.
-    package static func read(_ text: [UInt8]) throws(ImportError) -> History {
+    package static func read(_ bytes: [UInt8]) throws(ImportError) -> History {
         let limits = ImportLimits()
         var records = EDNReader(limits: limits)
-        records.append(text)
+        do {
+            records.append(try TextDecoder.decode(bytes))
+        } catch {
+            throw .content(line: error.line, problem: error.description)
+        }
         var reader = PorcupineReader()
         var lastLine = 0
         while let (map, line) = try records.next(isAtEnd: true) {

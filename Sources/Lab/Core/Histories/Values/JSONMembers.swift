@@ -13,7 +13,6 @@ package struct JSONMembers: Hashable, Sendable {
 
     package init(parsing line: [UInt8]) throws(JSONError) {
         var reader = JSONReader(line, readsLines: true)
-        _ = reader.word("\u{FEFF}")
         try reader.object { (reader: inout JSONReader, name) throws(JSONError) in
             _ = reader.peek()
             let start = reader.position

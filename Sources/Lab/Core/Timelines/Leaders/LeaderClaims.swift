@@ -30,7 +30,7 @@ package struct LeaderClaims: Sendable {
         var latest: [String: Int] = [:]
         // Every member of a store without leaders may name itself.
         let hasLeaders = !history.hasEtcdAPI || !history.storeLacks(StoreFeature.leader.rawValue)
-        for (_, claim) in history.events(of: LeaderClaim.self) where hasLeaders {
+        for claim in history.recordedClaims where hasLeaders {
             if let index = latest[claim.member], claims[index].since == claim.since {
                 claims[index] = claim
             } else {
@@ -92,16 +92,14 @@ package struct LeaderClaims: Sendable {
         faults: [FaultRecord],
         _ history: History
     ) -> Int64? {
-        // An older history does not record other roles, so the poll before a claim counts as one.
-        let assumed = claim.after == nil ? claim.since - 2 * history.pollInterval : .min
-        return faults.lazy.compactMap { operation -> Int64? in
+        faults.lazy.compactMap { operation -> Int64? in
             let end = operation.window(until: .max).upperBound
             guard operation.fault.has(.rejoins), operation.resolved.contains(claim.member),
                 let start = history.firstStart(of: claim.member, by: operation),
                 start <= claim.since
             else { return nil }
             let joined = claim.until - Self.joinGrace >= end ? min(start, end) : end
-            return claim.followedAt ?? assumed < joined ? end : nil
+            return claim.followedAt ?? .min < joined ? end : nil
         }.max()
     }
 

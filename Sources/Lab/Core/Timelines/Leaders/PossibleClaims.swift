@@ -111,9 +111,4 @@ extension History {
             Dictionary(own.map { ($0.since, $0) }) { $1 }.values
         }.sorted { ($0.since, $0.member) < ($1.since, $1.member) }
     }
-
-    /// The pause between two polls of a member's role, in nanoseconds.
-    var pollInterval: Int64 {
-        self.hasEtcdAPI ? LeaderTracker.pollInterval : RoleTracker.pollInterval
-    }
 }

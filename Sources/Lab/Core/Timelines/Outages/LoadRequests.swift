@@ -105,13 +105,8 @@ struct LoadRequests: Sendable {
     private func end(ofUnknown operation: Operation) -> Int64 {
         // Any time beyond the client's timeout is the lab's.
         let deadline = operation.call + self.timeout
-        if operation.isOpen { return deadline }
-        if operation.completion > operation.call { return min(operation.completion, deadline) }
-        // The simulator of 0.4.0 recorded no such times. Any error but a timeout may have come at once.
-        let isTimeout = [.noError, .simulatedTimeout].contains(
-            self.history.errorKind(of: operation)
-        )
-        return isTimeout ? deadline : operation.call + 1
+        guard !operation.isOpen, operation.completion > operation.call else { return deadline }
+        return min(operation.completion, deadline)
     }
 
     /// The lab's own part of the time between the end of a request and the next call.

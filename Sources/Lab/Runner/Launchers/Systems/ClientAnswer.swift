@@ -9,8 +9,7 @@ package struct ClientAnswer: Sendable {
     package let outcome: Outcome
 
     init(line: [UInt8]) throws(ClientProcess.Mishap) {
-        let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-        self.fields = Fields(line: Array(line.trimmingPrefix(byteOrderMark)))
+        self.fields = Fields(line: line)
         self.id = try self.fields.value(of: "id", "the request's number")
         self.outcome = try self.fields.value(of: "outcome", "\"ok\", \"fail\" or \"unknown\"")
     }

@@ -1,3 +1,4 @@
+import Basics
 package import Disks
 import Glibc
 import Histories
@@ -87,8 +88,9 @@ package actor LineProcess {
         }
     }
 
-    /// The start of a line, for a message.
+    /// The start of a line for a message, or why it is no text.
     package static func quote(_ line: [UInt8]) -> String {
+        do { _ = try TextDecoder.line(line[...]) } catch { return error.description }
         let start = String(decoding: line.prefix(200), as: UTF8.self).escapingControls
         return line.count > 200 ? "\(start)…" : start
     }
@@ -114,7 +116,9 @@ package actor LineProcess {
         while true {
             try Task.checkCancellation()
             if let end = self.buffer[searched...].firstIndex(of: 10) {
-                let line = Array(self.buffer[..<end])
+                // The caller refuses a line that is no text, and `quote` gives the cause.
+                let line =
+                    (try? TextDecoder.line(self.buffer[..<end])) ?? Array(self.buffer[..<end])
                 self.buffer.removeFirst(end + 1)
                 searched = 0
                 if line.contains(where: { $0 > 32 }) { return line }

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 package import Histories
 
@@ -7,6 +8,7 @@ package struct HistoryFile {
     private static let partMax = 1 << 22
 
     private let path: String
+    private var decoder = TextDecoder()
     private var reader = HistoryReader()
     private var isEmpty = true
     private var hasHeader = false
@@ -26,20 +28,23 @@ package struct HistoryFile {
     }
 
     package mutating func feed(_ part: [UInt8]) throws(UnusableFile) {
-        if self.isEmpty {
-            if let format = PackedFormat(start: part) { throw format.refusal(of: self.path) }
-            self.hasHeader = Self.beginsWithHeader(part)
+        if self.isEmpty, let format = PackedFormat(start: part) {
+            throw format.refusal(of: self.path)
         }
+        let text = try self.decode(part, isAtEnd: false)
+        if self.isEmpty { self.hasHeader = Self.beginsWithHeader(text) }
         self.isEmpty = false
         do {
-            try self.reader.feed(part)
+            try self.reader.feed(text)
         } catch {
             throw self.refusal(error)
         }
     }
 
     package mutating func finish() throws(UnusableFile) -> History {
+        let rest = try self.decode([], isAtEnd: true)
         do {
+            try self.reader.feed(rest)
             let history = try self.reader.finish()
             if self.reader.version != nil { return history }
         } catch {
@@ -48,6 +53,14 @@ package struct HistoryFile {
         throw self.isEmpty
             ? UnusableFile("\(self.path) is empty. Give a file that tern run recorded.")
             : self.notAHistory("the header line is incomplete")
+    }
+
+    private mutating func decode(_ part: [UInt8], isAtEnd: Bool) throws(UnusableFile) -> [UInt8] {
+        do {
+            return try self.decoder.decode(part, isAtEnd: isAtEnd)
+        } catch {
+            throw self.notAHistory(error.description)
+        }
     }
 
     private func nextPart(of handle: FileHandle) throws(UnusableFile) -> Data? {
@@ -74,6 +87,6 @@ package struct HistoryFile {
             decoding: part.prefix(4096).prefix { $0 != UInt8(ascii: "\n") },
             as: UTF8.self
         )
-        return line.drop { $0 == "\u{FEFF}" }.hasPrefix("{") && line.contains("\"header\"")
+        return line.hasPrefix("{") && line.contains("\"header\"")
     }
 }

@@ -1,4 +1,3 @@
-import Basics
 import Histories
 import Platform
 import Reports
@@ -45,10 +44,8 @@ extension ImportedFile {
             }
             bytes += piece
         }
-        // An editor may have saved it again; what is no text is for the format's reader to refuse.
-        let saved = (try? SavedText.decode(bytes)).map { Array($0.utf8) }
         do {
-            return try PorcupineReader.read(saved ?? bytes)
+            return try PorcupineReader.read(bytes)
         } catch {
             throw self.refusal(error, format: .porcupineKeyValue)
         }

@@ -29,7 +29,7 @@ struct ConfigurationFile {
         }
         let text: String
         do throws(UndecodableText) {
-            text = try SavedText.decode(bytes)
+            text = try TextDecoder.string(bytes)
         } catch {
             throw ProgramError("\(path):\(error.line): \(error)")
         }

@@ -1,3 +1,5 @@
+import Basics
+
 /// Reads a file of Jepsen's in pieces of any size, in one pass.
 ///
 /// The file is EDN or JSON if it starts with a record of a history, and otherwise a log.
@@ -55,11 +57,11 @@ package struct JepsenReader {
     }
 
     private mutating func read(_ piece: [UInt8], isAtEnd: Bool) throws(ImportError) {
-        guard let text = self.decoder.decode(piece, isAtEnd: isAtEnd) else {
-            throw .content(
-                line: self.log?.line ?? self.line ?? 1,
-                problem: "the text from here on looks like UTF-16 and is damaged; save it as UTF-8"
-            )
+        let text: [UInt8]
+        do {
+            text = try self.decoder.decode(piece, isAtEnd: isAtEnd)
+        } catch {
+            throw .content(line: self.log?.line ?? self.line ?? 1, problem: error.description)
         }
         guard self.log == nil else {
             try self.log?.feed(text)

@@ -64,11 +64,8 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     /// The body in UTF-8 without a mark; `curl -d @file` posts a file as an editor saved it.
     private func takeText() throws(GRPCError) -> [UInt8] {
         defer { self.body = [] }
-        guard self.body.prefix(2).contains(where: { $0 == 0 || $0 >= 0xEF }) else {
-            return self.body
-        }
         do throws(UndecodableText) {
-            return Array(try SavedText.decode(self.body).utf8)
+            return try TextDecoder.decode(self.body)
         } catch {
             throw .unreadable(self.route.request, "\(error)")
         }

@@ -14,6 +14,7 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     private let route: GatewayRoute
     private let reply: any ResponseWriter
     private var handler: (any StreamHandler)?
+    private var decoder = TextDecoder()
     private var splitter = JSONSplitter()
     private var hasRequest = false
     private var hasBodyEnded = false
@@ -46,12 +47,24 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     func received(_ piece: ByteBuffer) {
         guard !self.hasBodyEnded else { return }
         do throws(GRPCError) {
-            for byte in piece.readableBytesView where !self.isOver {
-                if let text = try self.split(byte) { try self.take(text) }
-            }
+            try self.read(piece, isAtEnd: false)
             try self.gateway.check(textBytes: self.splitter.begun.count)
         } catch {
             self.refuse(error)
+        }
+    }
+
+    private func read(_ piece: ByteBuffer, isAtEnd: Bool) throws(GRPCError) {
+        for byte in try self.decode(piece, isAtEnd: isAtEnd) where !self.isOver {
+            if let text = try self.split(byte) { try self.take(text) }
+        }
+    }
+
+    private func decode(_ piece: ByteBuffer, isAtEnd: Bool) throws(GRPCError) -> [UInt8] {
+        do throws(UndecodableText) {
+            return try self.decoder.decode(Array(piece.readableBytesView), isAtEnd: isAtEnd)
+        } catch {
+            throw .unreadable(self.route.request, error)
         }
     }
 
@@ -75,8 +88,9 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     func bodyEnded() {
         guard !self.isOver, !self.hasBodyEnded else { return }
         self.hasBodyEnded = true
-        let rest = self.splitter.begun
         do throws(GRPCError) {
+            try self.read(ByteBuffer(), isAtEnd: true)
+            let rest = self.splitter.begun
             // An object that has not ended is refused by its reader.
             if !rest.isEmpty || !self.hasRequest && !self.route.shape.clientStreams {
                 try self.take(rest)
