@@ -91,7 +91,7 @@ extension ClusterStatus {
     package var reachability: Reachability {
         var cluster = Reachability(
             members: self.systemVoters
-                ?? self.members.filter { $0.isLearner != true }.map(\.process.member),
+                ?? self.members.filter { !$0.isLearner }.map(\.process.member),
             under: self.activeFaults,
             at: self.time
         )

@@ -123,7 +123,7 @@ extension ClusterStatus {
         if member.isLeader { return "leader" }
         guard let answer = member.observation, answer.isReachable else { return "unreachable" }
         if member.isForeign == true { return "other cluster" }
-        if member.isLearner == true { return "learner" }
+        if member.isLearner { return "learner" }
         guard self.reportsLeader else { return nil }
         guard answer.claimsToLead else { return answer.leaderID == 0 ? "no leader" : "follower" }
         return self.leader.isEmpty ? "stale leader" : "second leader"

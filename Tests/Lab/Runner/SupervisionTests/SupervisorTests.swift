@@ -4,6 +4,7 @@ import ClusterCommands
 import ClusterModel
 import Clusters
 import Faults
+import FoundationEssentials
 import Glibc
 import LabPlatform
 import Platform
@@ -242,6 +243,26 @@ private struct Prepared {
         #expect(innocent.identity.isAlive)
         innocent.signal(SIGKILL)
         _ = await innocent.wait()
+    }
+
+    @Test func `A supervisor of another release is refused with the remedy`() async throws {
+        let prepared = try Prepared(members: 1, scripted: true)
+        let other = try await ChildProcess.start(ProcessPlan("/bin/sleep", ["60"]))
+        let identity = try JSONEncoder().encode(other.identity)
+        let record =
+            #"{"cluster":"tested","isOwnedByRun":false,"members":{},"startedAt":0,"supervisor":"#
+        let path = "\(prepared.directory.path)/supervisor.json"
+        try Files.writeAtomically(
+            Array(record.utf8) + Array(identity) + [UInt8(ascii: "}")],
+            to: path
+        )
+        await #expect {
+            try await prepared.directory.runningClient()
+        } throws: { error in
+            "\(error)".contains("another release of Tern") && "\(error)".contains("tern down")
+        }
+        other.signal(SIGKILL)
+        _ = await other.wait()
     }
 
     @Test func `Requests that make no sense are refused with a sentence`() async throws {

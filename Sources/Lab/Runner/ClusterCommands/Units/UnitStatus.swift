@@ -212,7 +212,6 @@ extension ControlClient {
         guard !units.hosts.isEmpty else { return }
         let noticed = try await self.status().processes.filter { $0.hostProblem != nil }
         guard noticed.map(\.member) != units.lostMembers.map(\.name) else { return }
-        // A supervisor of an earlier release refuses this, and notices them a few seconds later.
-        _ = try? await self.send(.lostHosts(units.hosts.lostHosts))
+        try await self.send(.lostHosts(units.hosts.lostHosts))
     }
 }

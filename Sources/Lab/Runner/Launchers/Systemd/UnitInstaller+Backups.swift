@@ -12,13 +12,9 @@ extension UnitInstaller {
     /// The script that prints why the host cannot take backups, and nothing if it can.
     package var backupObstacleScript: String {
         guard self.hasBackupTimer, let command = BackupCommand(of: self.cluster) else { return ":" }
-        // The ternctl of 0.4.0 will do, unless the file needs a later option.
-        let schedule = self.cluster.backups
-        let isBasic = schedule?.keepDaily == nil && schedule?.churnPrefixes == nil
-        let option = isBasic ? "--metrics-job" : "--keep-daily"
         return """
             program=\(ShellWord.quoted(command.program))
-            "$program" snapshot rotate --help 2>/dev/null | grep -q -e \(option) ||
+            "$program" snapshot rotate --help 2>/dev/null | grep -q -e --keep-daily ||
                 echo "$program is missing or too old; install this release of Tern there"
             for file in \(ShellWord.line(command.files)); do
                 [ -r "$file" ] || echo "$file is missing; copy it there"

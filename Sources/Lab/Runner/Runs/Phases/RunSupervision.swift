@@ -212,8 +212,8 @@ package final class RunSupervision: Sendable {
                 },
                 since: start
             )
-            self.record(fileReads ?? [:], since: start)
-            for (member, times) in (interruptedCalls ?? [:]).sorted(by: { $0.key < $1.key }) {
+            self.record(fileReads, since: start)
+            for (member, times) in interruptedCalls.sorted(by: { $0.key < $1.key }) {
                 for time in times.map({ $0 - recorder.clock.origin }) where time >= start {
                     recorder.record(InterruptedCallEvent(member: member), at: time)
                 }

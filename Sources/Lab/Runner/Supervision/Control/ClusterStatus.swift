@@ -12,8 +12,8 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var version: String?
     /// Whether the lab's proxies carry its traffic.
     package var links: LinkMode
-    /// What secures it, in words; an older supervisor does not say.
-    package var security: String?
+    /// What secures it, in words.
+    package var security: String
     package var supervisor: ProcessIdentity
     /// The process that ends the members should the supervisor be killed.
     package var guardian: ProcessIdentity?
@@ -102,14 +102,12 @@ package struct MemberStatus: Codable, Hashable, Sendable {
     package var logPath: String
     /// Its store; an older supervisor does not say.
     package var store: MemberStore?
-    /// Whether it is a learner; an older supervisor does not say.
-    package var isLearner: Bool?
+    package var isLearner: Bool
     /// True if it does not answer and the leader's member list lacks it; otherwise nil.
     package var isRemoved: Bool?
     package var zone: String?
-    /// An older supervisor does not report these two.
-    package var peerURL: String?
-    package var dataDirectory: String?
+    package var peerURL: String
+    package var dataDirectory: String
 
     var removalText: String? {
         guard self.isRemoved == true else { return nil }

@@ -27,8 +27,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
         seed: UInt64,
         since: Int64? = nil,
         holder: String? = nil,
-        origin: FaultOrigin? = nil,
-        isOptional: Bool? = nil
+        origin: FaultOrigin = .request,
+        isOptional: Bool = false
     )
     /// Check an operation without performing it; answered by `plan`.
     case plan(fault: Fault, seed: UInt64)
@@ -91,7 +91,7 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     /// The planner's steps for an operation, and the members that it concerns.
     case plan([PlannedStep], members: [String])
     /// The lab's own delays, and each member's file reads and interrupted calls, on the monotonic clock.
-    case delays([LabDelay], fileReads: [String: [FileRead]]?, interruptedCalls: [String: [Int64]]?)
+    case delays([LabDelay], fileReads: [String: [FileRead]], interruptedCalls: [String: [Int64]])
     case containers([ContainerRecord])
     /// Nil if the member did not answer.
     case roundTrip(Duration?)

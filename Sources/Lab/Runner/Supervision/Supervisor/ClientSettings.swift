@@ -29,7 +29,7 @@ package struct ClientSettings {
 
     package init(of status: ClusterStatus) {
         var (flags, members) = ([(name: String, value: String)](), status.members)
-        members.removeAll { $0.isLearner == true }
+        members.removeAll(where: \.isLearner)
         if let cluster = try? ClusterDirectory(path: status.directory).cluster(),
             let first = cluster.launchedMembers.first
         {

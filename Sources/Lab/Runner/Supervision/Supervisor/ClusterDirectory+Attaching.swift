@@ -1,4 +1,5 @@
 import Launchers
+import Basics
 import ClusterModel
 import LabPlatform
 import Platform
@@ -69,6 +70,7 @@ extension ClusterDirectory {
         try await self.refresh()
         try self.checkIsNotBetweenUnits()
         try await self.detachOtherProgram()
+        try self.checkSupervisorRelease()
         if await !self.logIn(login), self.isInstalled {
             // A supervisor that refuses the login is about to end.
             await pollUntil(within: .seconds(10)) { !self.isSupervised }
@@ -138,6 +140,18 @@ extension ClusterDirectory {
             (try? await self.client.status().activeFaults.isEmpty) == true
         else { return }
         try await self.detachSupervisor()
+    }
+
+    /// The requests to a supervisor differ between releases, except for the one that ends it.
+    private func checkSupervisorRelease() throws(ControlError) {
+        guard case .running(let record) = self.supervision(), record.release != Release.number
+        else { return }
+        let remedy =
+            self.isInstalled
+            ? "let its faults and operations end, or cut them short with kill \(record.supervisor.pid),"
+                + " which leaves the members running"
+            : "restart the cluster with tern down \(self.name) and tern up \(self.name), which keep its data"
+        throw ControlError("another release of Tern supervises cluster \(self.name); \(remedy)")
     }
 
     /// Ends the supervisor of a cluster under systemd, and with it the faults.

@@ -14,6 +14,8 @@ package struct SupervisorRecord: Codable, Hashable, Sendable {
     package var isOwnedByRun: Bool
     /// When it started, in seconds since the epoch, for people.
     package var startedAt: Double
+    /// The release of its program; nil up to 0.6.0.
+    package var release: String?
 }
 
 package enum Supervision: Hashable, Sendable {

@@ -301,7 +301,8 @@ actor Supervisor {
             guardian: self.guardian.process.identity,
             members: self.processes,
             isOwnedByRun: self.isOwnedByRun,
-            startedAt: self.startedAt
+            startedAt: self.startedAt,
+            release: Release.number
         )
         try self.directory.write(record, to: self.directory.recordPath, mode: 0o644)
     }
@@ -348,7 +349,7 @@ extension Supervisor {
             let origin,
             let isOptional
         ):
-            let patience = self.patience(for: fault, isOptional: isOptional == true)
+            let patience = self.patience(for: fault, isOptional: isOptional)
             let inject = {
                 try await self.faults.inject(
                     fault,
@@ -357,8 +358,8 @@ extension Supervisor {
                     patience: patience,
                     since: since,
                     holder: holder,
-                    origin: origin ?? .request,
-                    isOptional: isOptional == true
+                    origin: origin,
+                    isOptional: isOptional
                 )
             }
             do {
@@ -390,8 +391,8 @@ extension Supervisor {
             let apiDelays = await self.faults.apiserverLinks?.delays ?? []
             return .delays(
                 await self.roster.fabric.delays.delays + self.observer.delays + apiDelays,
-                fileReads: await self.roster.launchers.processes?.fileReads,
-                interruptedCalls: await self.roster.launchers.processes?.interruptedCalls
+                fileReads: await self.roster.launchers.processes?.fileReads ?? [:],
+                interruptedCalls: await self.roster.launchers.processes?.interruptedCalls ?? [:]
             )
         case .mappedFiles:
             var files: [String] = []

@@ -54,7 +54,7 @@ struct ExecCommand: AsyncParsableCommand {
             // It takes exactly one endpoint.
             let source =
                 status[status.leader]
-                ?? status.members.first { $0.process.state == .running && $0.isLearner != true }
+                ?? status.members.first { $0.process.state == .running && !$0.isLearner }
             status.members = source.map { [$0] } ?? status.members
         }
         let settings = ClientSettings(of: status)
