@@ -89,7 +89,8 @@ import Testing
     @Test func `the last member with data is not removed`() async throws {
         try await TestBed.hosts.run(
             #"""
-            hosts "store: {binary: $TERN_ETCD}" >lab.yaml
+            # etcd exits if a directory is missing when it purges old files, every 30 s. A limit of 0 turns that off.
+            hosts "store: {binary: $TERN_ETCD, flags: {max-snapshots: 0, max-wals: 0}}" >lab.yaml
             exits 0 units install lab.yaml
             for n in 2 3; do ssh host$n rm -r /var/lib/etcd/member; done
             exits 3 remove n1 --yes
