@@ -13,8 +13,8 @@ import Testing
         set -eu
         scratch=$1 target=$2 home=$3
         # A home as it is made for people: closed to others, and nothing in it.
-        mkdir -p "$home" && chmod 0700 "$home" && chown 1000:1000 "$home"
-        mkdir -p "$home/bin" && cp "$scratch/store" "$home/bin/store"
+        mkdir -p "$home"; chmod 0700 "$home"; chown 1000:1000 "$home"
+        mkdir -p "$home/bin"; cp "$scratch/store" "$home/bin/store"
         cp "$scratch/store" /srv/store
         cp -r "$scratch"/units/* /run/systemd/system/
         if [ -e "$scratch/before" ]; then . "$scratch/before"; fi

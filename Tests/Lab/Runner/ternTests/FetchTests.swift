@@ -7,10 +7,11 @@ import Testing
     ///
     /// `release VERSION` adds one to the mirror.
     private static let prelude = #"""
+        set -eE -o pipefail
         export XDG_CACHE_HOME=$PWD/cache PATH=$1:/usr/bin:/bin
         trap 'echo "failed in line $LINENO: $BASH_COMMAND"; cat out' ERR
         exits() { local status=0; tern "${@:2}" >out 2>&1 || status=$?; [ $status = "$1" ]; }
-        shows() { tr -s ' \n' ' ' <out | grep -q -e "$1"; }
+        shows() { tr -s ' \n' ' ' <out >line; grep -q -e "$1" line; }
         program() { mkdir -p "$(dirname "$1")"; printf '#!/bin/sh\necho etcd Version: %s\n' "$2" >"$1"; }
         release() {
             local name=etcd-v$1-linux-$(dpkg --print-architecture)
@@ -25,7 +26,7 @@ import Testing
         let scratch = try TemporaryDirectory()
         let result = try await BuiltTool.run(
             "/bin/bash",
-            ["-eEc", Self.prelude + script, "bash", Files.parent(of: try BuiltTool.path("tern"))],
+            ["-c", Self.prelude + script, "bash", Files.parent(of: try BuiltTool.path("tern"))],
             environment: ["HOME": scratch.path],
             directory: scratch.path
         )

@@ -14,7 +14,7 @@ import Testing
                 'store: {flags: {heartbeat-interval: 50, election-timeout: 500, snapshot-count: 100}}' >lab.yaml
             # Lists the network namespaces that this user's processes are in or hold open.
             namespaces() { { readlink /proc/[0-9]*/{ns/net,fd/*} 2>/dev/null || true; } | grep '^net:' | sort -u; }
-            gone() { ! namespaces | grep -Ff held; }
+            gone() { namespaces >present && ! grep -Ff held present; }
             # hold PID: notes the namespaces of a supervisor, which are the hub and one for each member.
             hold() { { readlink /proc/$1/fd/* || true; } | grep '^net:' | sort -u >held; [ $(wc -l <held) = 4 ] && ! gone >/dev/null; }
             # through N ARGUMENT...: runs ternctl against the Nth member.
@@ -83,7 +83,7 @@ import Testing
     @Test func `a machine without tc filters refuses delays before the run`() async throws {
         try await self.run(
             #"""
-            mkdir broken && printf '#!/bin/sh\necho unknown qdisc >&2; exit 1' >broken/tc && chmod +x broken/*
+            mkdir broken; printf '#!/bin/sh\necho unknown qdisc >&2; exit 1' >broken/tc; chmod +x broken/*
             PATH=$PWD/broken:$PATH
             experiment 3s '{at: 1s, fault: "throttle n1 n2 1mbit", for: 1s}' >try.yaml
             exits 64 run try.yaml --cluster lab.yaml
@@ -139,7 +139,7 @@ import Testing
             exits 64 up own.yaml
             shows 'remove the address of a'
             for loss in 20 0% 100% 0.05% %; do exits 64 lossy n1 n2 $loss; shows 'lossy A B PERCENT'; done
-            mkdir broken && printf '#!/bin/sh\necho denied >&2; exit 1' >broken/unshare && chmod +x broken/*
+            mkdir broken; printf '#!/bin/sh\necho denied >&2; exit 1' >broken/unshare; chmod +x broken/*
             PATH=$PWD/broken:$PATH exits 3 up lab.yaml
             shows 'cannot be created .denied.; (run|start the container)'
             """#

@@ -17,8 +17,8 @@ import Testing
                 withDestinationPath: "\(BuiltTool.repository())/clusters"
             )
             let result = try await BuiltTool.run(
-                "/bin/sh",
-                ["-ec", blocks[number]],
+                "/bin/bash",
+                ["-o", "pipefail", "-ec", blocks[number]],
                 environment: environment,
                 directory: shell.scratch.path,
                 limit: .seconds(300)

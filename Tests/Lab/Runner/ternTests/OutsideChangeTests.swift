@@ -62,7 +62,7 @@ import Testing
             eval "$(tern env)"
             member=$(pgrep -P "$(supervisor)" -x ternd)
             await curl -sf --noproxy '*' -X PUT "$ETCDCTL_ENDPOINTS/v2/keys/old" -d value=1
-            printf '#!/bin/sh\necho etcd Version: 3.6.0\n' >newer && chmod +x newer
+            printf '#!/bin/sh\necho etcd Version: 3.6.0\n' >newer; chmod +x newer
             exits 64 upgrade n1 --store etcd --binary "$PWD/newer" --force
             shows 'API v2 keys'
             kill -0 "$member"

@@ -79,13 +79,13 @@ enum TestBed: String, CaseIterable {
         let programs = try ["tern", "ternd", "ternctl"].map(BuiltTool.path) + [ToolLookup.etcd()]
         // The programs are linked or copied, because an unprivileged user may not reach the originals.
         let install = """
-            cd "$1" && mkdir bin && shift &&
-            for program; do ln -L "$program" bin 2>/dev/null || cp "$program" bin || exit; done &&
-            mkdir -m 777 home kept && chmod a+rx .
+            cd "$1"; mkdir bin; shift
+            for program; do ln -L "$program" bin 2>/dev/null || cp "$program" bin; done
+            mkdir -m 777 home kept; chmod a+rx .
             """
         let installed = try await BuiltTool.run(
             "/bin/sh",
-            ["-c", install, "sh", scratch.path] + programs
+            ["-ec", install, "sh", scratch.path] + programs
         )
         try #require(installed.status == 0, "\(installed.errors)")
         let entry = self.entry(keeping: scratch.path) + (shared.map { ["--keep", $0] } ?? [])

@@ -36,7 +36,8 @@ enum Certificates {
         issue usurped second "$both"; cat second.crt >> usurped.crt
         crl() { openssl ca -config conf -cert ca.crt -keyfile ca.key "$@"; }
         crl -gencrl -out empty.crl
-        crl -revoke revoked.crt; crl -gencrl | openssl crl -outform der -out revoked.crl
+        crl -revoke revoked.crt; crl -gencrl -out revoked.pem
+        openssl crl -in revoked.pem -outform der -out revoked.crl
         """#
 
     private static let made = Task {
@@ -65,7 +66,7 @@ enum Certificates {
 
 extension Stage {
     func shell(_ line: String) async throws {
-        let result = try await self.run(["/bin/sh", "-ec", line])
+        let result = try await self.run(["/bin/bash", "-o", "pipefail", "-ec", line])
         try #require(result.status == 0, "\(line): \(result.errors)")
     }
 

@@ -101,7 +101,8 @@ final class ExampleHosts {
             }
 
             """
-        let result = try await self.stage.run(["sh", "-ec", self.local(prelude + script, host)])
+        let shell = ["bash", "-o", "pipefail", "-ec"]
+        let result = try await self.stage.run(shell + [self.local(prelude + script, host)])
         try #require(result.status == 0, "on \(host): \(script): \(result.errors)")
         return result.output
     }

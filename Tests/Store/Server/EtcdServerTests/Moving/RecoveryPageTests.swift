@@ -53,7 +53,8 @@ import Testing
         try await hosts.wait(for: Self.isSnapshotSaved)
         hosts.end("n1", by: SIGTERM)
         let migrate = "ternctl util migrate --data-dir /var/lib/tern/default --to etcd"
-        let refusal = try await hosts.shell("! \(migrate) --target-version 3.4 2>&1", on: "n1")
+        let refused = "if \(migrate) --target-version 3.4 2>&1; then false; fi"
+        let refusal = try await hosts.shell(refused, on: "n1")
         #expect(refusal.contains("the cluster version is 3.5.0, which etcd 3.4 rejects"))
         #expect(try await hosts.shell("\(migrate) 2>&1", on: "n1").hasSuffix("is for etcd 3.5\n"))
         return hosts.followed

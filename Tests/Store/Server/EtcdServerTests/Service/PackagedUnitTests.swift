@@ -6,7 +6,7 @@ import Testing
 @Suite(.serialized) struct PackagedUnitTests {
     /// Installs the files and defines the scripts' functions.
     private static let prelude = #"""
-        set -eEu
+        set -eEu -o pipefail
         cp "$1"/* /srv
         PATH=/srv:$PATH
         cd /run/systemd/system
@@ -18,7 +18,8 @@ import Testing
         show() { systemctl show --value -p "$2" "ternd@$1"; }
         has() { [[ $(show "$1" "$2") =~ $3 ]]; }
         journal() { journalctl -q -o cat "$@"; }
-        logged() { local pattern=$1; shift; journal "$@" | grep -qE "$pattern"; }
+        # With -q, grep would end early, and the journal with SIGPIPE.
+        logged() { local pattern=$1; shift; journal "$@" | grep -E "$pattern" >/dev/null; }
         await() { for _ in $(seq 600); do "$@" && return; sleep 0.1; done; echo "never: $*"; false; }
         trap 'echo "failed: $BASH_COMMAND"; systemctl status -n0 "ternd@*"; journal -n 40' ERR
 
@@ -159,7 +160,9 @@ import Testing
             restarts=1
             for thread in consensus client-1; do
                 restarts=$((restarts + 1))
-                loop=$(grep -lx $thread /proc/"$(show alone MainPID)"/task/*/comm | cut -d/ -f5 | sort -n | head -n 1)
+                # Another thread may end while grep reads the names.
+                named=$(grep -lx $thread /proc/"$(show alone MainPID)"/task/*/comm) || [ -n "$named" ]
+                loop=$(cut -d/ -f5 <<<"$named" | sort -n | sed -n 1p)
                 strace -qqo/dev/null -p"$loop" -etrace=/epoll -einject=/epoll:delay_enter=600s &
                 # strace delays the end of the killed thread too.
                 await fired
