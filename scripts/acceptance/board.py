@@ -289,7 +289,9 @@ def check_operations(lab: Lab) -> None:
     for subject in ('[data-member="n6"]', '[data-member="n1"]', '[data-member="n2"]', '[data-link="n1 clients"]', "#back"):
         page.click(subject)
         verbs |= set(page.value("$$('#offers [data-verb]').map((e) => e.dataset.verb)"))
-    assert verbs == possible_verbs(board), verbs ^ possible_verbs(board)
+    # A downgrade starts from 3.6, the version that ternd reports.
+    offered = possible_verbs(board) - ({"downgrade"} if lab.store == "etcd" else set())
+    assert verbs == offered, verbs ^ offered
     for member, verb in (("n6", "remove"), ("n2", "slow-disk"), ("n3", "stop")):
         page.click(f'[data-member="{member}"]')
         page.click(offer(verb))

@@ -69,7 +69,7 @@ package struct FaultButton: Sendable {
     /// A state of the cluster or of the selected member without which the button is hidden.
     package enum Condition: String, Sendable {
         case hasLeader, twoMembers, threeMembers, fourMembers, running, awake, voter, learner,
-            follower
+            follower, canDowngrade
     }
 
     package let place: Place

@@ -4,6 +4,7 @@ import Launchers
 import Basics
 import ClusterCommands
 import ClusterModel
+import Clusters
 import Faults
 import Supervision
 
@@ -18,9 +19,16 @@ extension ClusterStatus {
             ("leader", self.leaderTile.json),
             ("lacksLeader", .boolean(self.lacksLeader == true)),
             ("hasTerms", .boolean(self.hasTerms)), ("hasRevisions", .boolean(self.hasRevisions)),
+            ("canDowngrade", .boolean(self.canDowngrade)),
             ("quorum", self.quorum(of: cluster).json),
             ("writes", (writes ?? self.expectedWrites(in: cluster)).json),
         ]
+    }
+
+    /// A system's downgrade does not depend on a version.
+    private var canDowngrade: Bool {
+        let versions = self.members.compactMap { $0.observation?.version }
+        return !self.hasEtcdAPI || MinorVersion(downgrading: versions) != nil
     }
 
     /// The words are those of `tern status`.

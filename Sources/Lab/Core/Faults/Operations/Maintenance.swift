@@ -40,7 +40,7 @@ extension FaultKind {
         operands: .none,
         options: FaultOption.store + [.force],
         traits: [.restartsMembers, .changesVersion],
-        buttons: [.cluster("Downgrade", "--binary executable=etcd")],
+        buttons: [.cluster("Downgrade", "--binary executable=etcd", if: .canDowngrade)],
         example: "--binary /opt/etcd-3.5/etcd",
         summary: "Downgrade the cluster by one minor version, by etcd's procedure.",
         details: """

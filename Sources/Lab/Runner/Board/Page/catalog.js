@@ -12,6 +12,7 @@ const conditions = (state, member) => ({
   twoMembers: state.members.length > 1,
   threeMembers: state.members.length > 2,
   fourMembers: state.members.length > 3,
+  canDowngrade: state.canDowngrade,
   running: member?.hasProcess,
   awake: member?.hasProcess && member.state !== "paused",
   voter: !member?.isLearner,

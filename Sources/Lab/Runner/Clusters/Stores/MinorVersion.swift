@@ -8,6 +8,14 @@ package struct MinorVersion: Comparable, CustomStringConvertible, Sendable {
         self.minor = minor
     }
 
+    /// The version that etcd's downgrade leads to from the members' versions; nil before 3.6, which has none.
+    package init?(downgrading versions: [String]) {
+        guard let current = versions.compactMap(Self.init(_:)).max(), current.minor >= 6 else {
+            return nil
+        }
+        self.minor = current.minor - 1
+    }
+
     package var description: String { "3.\(self.minor)" }
 
     package static func < (left: Self, right: Self) -> Bool { left.minor < right.minor }

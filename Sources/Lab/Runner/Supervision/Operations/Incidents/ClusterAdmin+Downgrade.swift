@@ -15,10 +15,8 @@ extension ClusterAdmin {
     /// The version that a downgrade to this store leads to; throws if it is not possible.
     func downgradeTarget(on store: MemberStore) async throws -> MinorVersion {
         // The members' own versions are still the old one if an earlier attempt has enabled the downgrade.
-        let versions = self.roster.observer.observations.compactMap { MinorVersion($0.version) }
-        guard let current = versions.max(), current.minor >= 6,
-            let target = MinorVersion("3.\(current.minor - 1)")
-        else {
+        let versions = self.roster.observer.observations.map(\.version)
+        guard let target = MinorVersion(downgrading: versions) else {
             let advice = await self.adviceWithoutDowngrade()
             throw ControlError(
                 "cannot downgrade: etcd's procedure starts from version 3.6; \(advice)",
