@@ -2,7 +2,7 @@ package import Histories
 
 /// Collects the lines of the user's checker, as `docs/lab/own-workloads.md` defines them.
 package struct CheckerOutput: Sendable {
-    /// Why a line is no finding.
+    /// Why a line is no result.
     package struct Problem: Error, CustomStringConvertible {
         package let description: String
     }
@@ -43,7 +43,7 @@ package struct CheckerOutput: Sendable {
         about history: History
     ) throws(Problem) -> PropertyEvent {
         guard var object = try? JSONMembers(parsing: line) else {
-            throw Problem(description: "a finding must be one JSON object")
+            throw Problem(description: "a result must be one JSON object")
         }
         // Many languages print the unused fields of a record.
         object.members.removeAll { ["null", "\"\""].contains($0.json) }
@@ -51,14 +51,14 @@ package struct CheckerOutput: Sendable {
         if let other = object.members.first(where: { !known.contains($0.name) }) {
             throw Problem(
                 description:
-                    "a finding has no field \"\(other.name.prefix(self.nameMax).escapingControls)\""
+                    "a result has no field \"\(other.name.prefix(self.nameMax).escapingControls)\""
             )
         }
         let findings = PropertyEvent.Finding.allCases.filter { object[$0.rawValue] != nil }
         guard findings.count == 1 else {
             throw Problem(
                 description:
-                    "a finding needs exactly one of \"checked\", \"violated\" and \"undecided\""
+                    "a result needs exactly one of \"checked\", \"violated\" and \"undecided\""
             )
         }
         guard let name = object.string(findings[0].rawValue),

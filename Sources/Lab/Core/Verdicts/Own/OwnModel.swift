@@ -58,7 +58,7 @@ struct OwnModel: ValueModel {
             return Undecided(.checker, "The checker \(failure.escapingControls)".asSentence)
         }
         guard history.events(of: PropertyEvent.self).isEmpty else { return nil }
-        return Undecided(.checker, "The checker printed no finding, so it has checked nothing.")
+        return Undecided(.checker, "The checker printed no result, so it has checked nothing.")
     }
 }
 

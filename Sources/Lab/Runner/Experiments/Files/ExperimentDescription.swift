@@ -154,7 +154,7 @@ package enum ExperimentDescription {
         keys.add(
             "canary",
             .boolean,
-            "Whether the lab sends a small write and a read to each member every 100 ms, to measure outages. Default: true, except with an own workload.",
+            "Whether the lab sends a small write and a read to each member every 100 ms, to measure outages. Default: true, except with your own workload.",
             read: { $0.hasCanary = $1.boolean ?? $0.hasCanary },
             write: { $0.hasCanary && $0.own == nil ? nil : .boolean($0.hasCanary) }
         )

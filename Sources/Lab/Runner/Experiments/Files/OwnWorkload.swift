@@ -61,7 +61,7 @@ extension OwnWorkload {
         keys.add(
             "check",
             ServiceDescription.words,
-            "The program that reads the operations and prints findings; own only.",
+            "The program that reads the operations and prints results; own only.",
             read: { $0.check = $1.words },
             write: { .strings($0.check) }
         )
@@ -156,11 +156,11 @@ extension Experiment {
         }
         for entry in value.entries where builtInKeys.contains(entry.key) {
             problems.append(
-                YAMLProblem(entry.position, "\(entry.key) does not apply to an own workload")
+                YAMLProblem(entry.position, "\(entry.key) does not apply to your own workload")
             )
         }
         for key in ["generate", "check"] where value[key] == nil {
-            problems.append(value.problem("an own workload needs the key \"\(key)\""))
+            problems.append(value.problem("your own workload needs the key \"\(key)\""))
         }
         var own = OwnWorkload.keys.read(value, over: OwnWorkload(), &problems)
         own.place = own.place.placed(besides: self.file)

@@ -101,7 +101,7 @@ extension RunReport {
     }
 
     var findingsSection: Section? {
-        Section("findings", "Observations", .list(self.findings))
+        Section("findings", "Notes", .list(self.findings))
     }
 
     private var coverageSection: Section? {

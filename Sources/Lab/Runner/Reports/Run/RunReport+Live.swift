@@ -41,7 +41,7 @@ extension RunReport {
         let remarks =
             self.result.remarks.map(\.text) + (self.faults.isEmpty ? self.outageNotes : [])
         let results = [
-            Section("remarks", "Remarks", .paragraphs(remarks)),
+            Section("remarks", "Notes", .paragraphs(remarks)),
             live.result.expectationsSection(isLive: true),
         ]
         let isLoading = self.timeline.phases.last?.event == .load

@@ -176,7 +176,7 @@ struct FindingFolder {
         let flags = RunDetails.words(of: report.details.flags)
         let actions = recorded.experiment.workload.resolvedWeights.filter { $0.weight > 0 }
         let weights = actions.map { "\($0.action) \($0.weight)" }.joined(separator: ", ")
-        let load = recorded.experiment.own == nil ? "the weights \(weights)" : "an own workload"
+        let load = recorded.experiment.own == nil ? "the weights \(weights)" : "your own workload"
         let clients = "\(Figures.quantity(recorded.experiment.clients, "client")) with \(load)"
         let experiment = String(
             decoding: try Files.read(self.folder.file("experiment.yaml")),

@@ -123,9 +123,9 @@ package struct OwnChecker: Sendable {
                 try output.add(line, about: history)
             }
         } catch let problem as CheckerOutput.Problem {
-            return (output, "printed a malformed finding (\(problem)): \(LineProcess.quote(line))")
+            return (output, "printed a malformed result (\(problem)): \(LineProcess.quote(line))")
         } catch LineProcess.Failure.longLine {
-            return (output, "printed a malformed finding (\(LineProcess.longLineProblem))")
+            return (output, "printed a malformed result (\(LineProcess.longLineProblem))")
         } catch {
             await pollUntil(within: self.timeout) { process.exitStatus != nil }
         }

@@ -72,7 +72,7 @@ struct CheckCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Shell command that judges a run of an own workload, in place of the recorded findings.",
+            "Shell command that judges a run of your own workload, in place of the recorded results.",
             valueName: "command"
         )
     )
@@ -230,14 +230,14 @@ struct CheckCommand: AsyncParsableCommand {
         print(self.options.output == .json ? text.json : Screen.output.prose(text.text))
         if let command = self.checker, RunFiles(path: self.file).hasHistory {
             let line = ShellWord.line(["tern", "report", self.file, "--checker", command])
-            note("note: the run's report has the recorded findings; replace them with \(line)")
+            note("note: the run's report has the recorded results; replace them with \(line)")
         }
         throw ExitCode(text.judgement.status.exitCode)
     }
 
     private func refuseChecker() throws {
         guard self.checker != nil else { return }
-        throw UnusableFile("\(self.file) has no own workload. Remove --checker.")
+        throw UnusableFile("\(self.file) is not a run of your own workload. Remove --checker.")
     }
 
     private func refuseIsolation() throws {

@@ -34,7 +34,7 @@ struct ReportCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Shell command that judges a run of an own workload, in place of the recorded findings. The history stays as it is.",
+            "Shell command that judges a run of your own workload, in place of the recorded results. The history stays as it is.",
             valueName: "command"
         )
     )
@@ -57,7 +57,9 @@ struct ReportCommand: AsyncParsableCommand {
         var record = try files.record()
         if let command = self.checker {
             guard record.history.hasOwnWorkload else {
-                throw UnusableFile("\(self.directory) has no own workload. Remove --checker.")
+                throw UnusableFile(
+                    "\(self.directory) is not a run of your own workload. Remove --checker."
+                )
             }
             record.history = try await OwnChecker.judging(record.history, with: command)
         }
