@@ -34,7 +34,7 @@ import Verdicts
         let file = self.file(promises: promises, service: service)
         try shell.write(file, to: "system.yaml")
         var space = try SearchSpace(cluster: shell.path("system.yaml"), store: nil)
-        space.damagesDisks = damagesDisks
+        if damagesDisks { try space.allowDiskDamage() }
         space.excludedKinds = excluded
         return try (UInt64(1)...seeds).map {
             try Experiment.load(space.writeExperiment(seed: $0, to: shell.path("try.yaml")))
@@ -74,7 +74,7 @@ import Verdicts
         var space = try SearchSpace(cluster: up + path.dropFirst(), store: nil)
         #expect(space.command(adding: []) == "tern explore --cluster \(path)")
         #expect(space.unrequestedKinds.contains { $0.damagesDisk })
-        space.damagesDisks = true
+        try space.allowDiskDamage()
         #expect(space.unrequestedKinds.allSatisfy { $0 == .clock })
     }
 
@@ -88,6 +88,20 @@ import Verdicts
         let draws = try self.draws(promises: "failoverTime: 3s", seeds: 40)
         let count = draws.count { $0.steps.contains { "\($0.fault)" == "cut @all @clients" } }
         #expect((1...16).contains(count), "\(count)")
+    }
+
+    @Test func `options without an effect are refused`() throws {
+        let shell = try Shell(experiment: "store: tern", cluster: "./system.yaml")
+        try shell.write(self.file(promises: "", service: ""), to: "system.yaml")
+        var options = RunPlan.Options(argument: shell.path("try.yaml"))
+        #expect(try !SearchSpace(schedulesOf: options).command(adding: []).contains("--store"))
+        options.store = .etcd
+        #expect(throws: UnfitExperiment.self) { try SearchSpace(schedulesOf: options) }
+        #expect(throws: UnfitExperiment.self) {
+            try SearchSpace(cluster: shell.path("system.yaml"), store: .etcd)
+        }
+        var space = try SearchSpace(cluster: "three", store: .tern)
+        #expect(throws: UnfitExperiment.self) { try space.allowDiskDamage() }
     }
 
     @Test func `a search keeps the nemesis of its experiment`() throws {

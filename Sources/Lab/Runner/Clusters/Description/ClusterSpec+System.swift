@@ -4,7 +4,7 @@ import YAMLFiles
 
 extension ClusterSpec {
     /// Whether any member runs etcd or another store with its API.
-    var hasStore: Bool { self.members.contains { $0.service == nil } }
+    package var hasStore: Bool { self.members.contains { $0.service == nil } }
 
     /// Whether its members may address each other by name.
     package var needsHostNames: Bool { self.members.contains { $0.service != nil } }

@@ -24,8 +24,6 @@ package struct SearchSpace: Sendable {
     /// The flags and the client's settings of all runs.
     package var flags: [ServerFlag] = []
     package var settings: [ClientSetting] = []
-    /// Whether the members of a service may return on damaged, empty and old disks.
-    package var damagesDisks = false
     package var excludedKinds: [FaultKind] = []
     /// The default time to shrink a finding, in nanoseconds.
     package private(set) var shrinkTime: Int64 = 120_000_000_000
@@ -47,6 +45,8 @@ package struct SearchSpace: Sendable {
     /// The user's experiment, if only its schedule is drawn.
     private var base: RunPlan.Options?
     private let store: StoreChoice?
+    private var isSystem = false
+    private var damagesDisks = false
     private let workload: WorkloadOptions.Kind?
     private let upgradeTargets: [String]
     private var stores = SwarmDrawing.Stores()
@@ -67,7 +67,7 @@ package struct SearchSpace: Sendable {
         guard workload != .own else {
             throw UnfitExperiment(
                 description:
-                    "an experiment names the programs of an own workload; use tern explore FILE"
+                    "an experiment names the programs of your own workload; use tern explore FILE"
             )
         }
         self.cluster = cluster
@@ -75,6 +75,12 @@ package struct SearchSpace: Sendable {
         self.workload = workload
         self.upgradeTargets = upgradeTargets
         let (file, resolved) = try self.resolve(cluster ?? "one")
+        guard store == nil || !resolved.storeMembers.isEmpty else {
+            throw UnfitExperiment(
+                description: "no member of this cluster runs etcd or ternd; remove --store"
+            )
+        }
+        self.isSystem = resolved.system != nil
         self.substitutesStore = try store == nil && ClusterSpec.load(file).substitutesStore()
         if let promises = resolved.promises, !resolved.usesSystemd {
             try self.prepare(for: promises, of: resolved)
@@ -101,9 +107,11 @@ package struct SearchSpace: Sendable {
             )
         }
         var adapted = options
-        var (experiment, _) = try adapted.experimentAndCluster()
+        var (experiment, spec) = try adapted.experimentAndCluster()
         // Each run finds that out again, and says so.
         if adapted.substitutesStore { experiment.store = nil }
+        // The store that an experiment names is only a default, which such a cluster does not need.
+        if !spec.hasStore { experiment.store = options.store }
         guard experiment.disturbance != .assessment else {
             throw UnfitExperiment(
                 description: "an assessment has its own schedule; use tern explore --cluster FILE"
@@ -206,6 +214,17 @@ package struct SearchSpace: Sendable {
         }
         self.stores.flags = try flags(acceptedBy: resolved.stores)
         self.stores.commonFlags = try flags(acceptedBy: targets).intersection(self.stores.flags)
+    }
+
+    /// Lets the members of a system return on damaged, empty and old disks.
+    package mutating func allowDiskDamage() throws {
+        guard self.isSystem else {
+            throw UnfitExperiment(
+                description:
+                    "--damage-disks applies only to a system, not to etcd or ternd; remove it"
+            )
+        }
+        self.damagesDisks = true
     }
 
     /// The supported kinds that it would draw only if an option or the experiment asked for them.

@@ -232,7 +232,7 @@ struct ExploreCommand: AsyncParsableCommand {
         space.excludedKinds = self.excludedKinds
         space.flags = self.flags
         space.settings = self.settings
-        space.damagesDisks = self.damageDisks
+        if self.damageDisks { try space.allowDiskDamage() }
         limits.shrinkTime = self.shrinkFor ?? space.shrinkTime
         limits.jobs = self.jobs.count
         limits.replays = self.replays
