@@ -21,13 +21,28 @@ package enum TextTable {
     package static func lines(_ rows: [[String]], wrapping column: Int, to width: Int) -> [String] {
         guard let first = self.padded(rows).first else { return [] }
         let others = first.reduce(0) { $0 + $1.count + 2 } - first[column].count - 2
+        let room = max(16, width - others)
         let wrapped = rows.flatMap { row in
-            let parts = TextWrap.lines(row[column][...], width: max(16, width - others), indent: 2)
+            let parts = TextWrap.lines(row[column][...], width: room, indent: 2)
+                .flatMap { Self.breakingWord($0, to: room) }
             return parts.enumerated().map { number, part in
                 row.indices.map { $0 == column ? part : number == 0 ? row[$0] : "" }
             }
         }
         return self.lines(wrapped)
+    }
+
+    /// Breaks a word that would widen its whole column, if possible after a slash or a dot.
+    private static func breakingWord(_ line: String, to width: Int) -> [String] {
+        var (lines, rest) = ([String](), line)
+        while rest.count > width {
+            let fitting = rest.prefix(width)
+            let mark = fitting.dropFirst(width / 2).lastIndex { $0 == "/" || $0 == "." }
+            let part = mark.map { fitting[...$0] } ?? fitting
+            lines.append(String(part))
+            rest = "  " + rest.dropFirst(part.count)
+        }
+        return lines + [rest]
     }
 
     package static func lay(_ headings: [String], _ rows: [[String]]) -> String {
