@@ -15,7 +15,7 @@ extension ClusterStatus {
         return [
             ("members", .array(self.members.map(self.json(of:)))),
             ("faults", .array(self.activeFaults.map(Self.json(of:)))),
-            ("warnings", .strings(self.conflicts ?? [])),
+            ("warnings", .strings(self.conflicts)),
             ("leader", self.leaderTile.json),
             ("lacksLeader", .boolean(self.lacksLeader == true)),
             ("hasTerms", .boolean(self.hasTerms)), ("hasRevisions", .boolean(self.hasRevisions)),
@@ -48,8 +48,8 @@ extension ClusterStatus {
                     .boolean(member.hasLeaderRole || member.observation?.claimsToLead == true)
                 ),
                 ("isTroubled", .boolean(self.isTroubled(member))),
-                ("isLearner", .boolean(member.isLearner == true)),
-                ("store", .string((member.store?.kind ?? self.storeKind).rawValue)),
+                ("isLearner", .boolean(member.isLearner)),
+                ("store", .string(member.store.kind.rawValue)),
             ]
         )
     }
@@ -60,14 +60,13 @@ extension ClusterStatus {
         else { return true }
         guard !member.isLeader else { return false }
         guard self.hasRaftStatus else { return member.hasLeaderRole && self.hasRival(member) }
-        let isForeign = member.isForeign ?? false
-        return isForeign || answer.claimsToLead || answer.leaderID == 0
+        return member.isForeign || answer.claimsToLead || answer.leaderID == 0
     }
 
     /// Whether another member of its service counts as the leader, or claims to be.
     private func hasRival(_ member: MemberStatus) -> Bool {
         self.members.contains {
-            $0.process.member != member.process.member && $0.store?.name == member.store?.name
+            $0.process.member != member.process.member && $0.store.name == member.store.name
                 && ($0.isLeader || $0.hasLeaderRole)
         }
     }

@@ -7,7 +7,7 @@ extension ClusterStatus {
 
     /// The sentences that precede everything else, such as those about two leaders or failing backups.
     var warnings: [String] {
-        var warnings = (self.conflicts ?? []) + (self.unitWarnings ?? [])
+        var warnings = self.conflicts + (self.unitWarnings ?? [])
         let isLockedOut = self.members.contains { ClusterText.refusal(by: $0) != nil }
         if let cause = self.cannotSee, !isLockedOut { warnings.append(cause) }
         warnings += (self.backupWarning ?? "").split(separator: "\n").map(String.init)

@@ -94,8 +94,7 @@ package enum MemberColumn: String {
 extension ClusterStatus {
     /// A member's store, with the version that it reports if it responds.
     func store(of member: MemberStatus) -> MemberStore {
-        var store =
-            member.store ?? MemberStore(kind: self.storeKind, binary: "", version: self.version)
+        var store = member.store
         if let answer = member.observation, answer.isReachable, !answer.version.isEmpty,
             store.kind.has(.likeEtcd)
         {
@@ -122,7 +121,7 @@ extension ClusterStatus {
         if ClusterText.refusal(by: member) != nil { return "unknown" }
         if member.isLeader { return "leader" }
         guard let answer = member.observation, answer.isReachable else { return "unreachable" }
-        if member.isForeign == true { return "other cluster" }
+        if member.isForeign { return "other cluster" }
         if member.isLearner { return "learner" }
         guard self.reportsLeader else { return nil }
         guard answer.claimsToLead else { return answer.leaderID == 0 ? "no leader" : "follower" }

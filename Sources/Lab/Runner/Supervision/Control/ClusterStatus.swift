@@ -21,8 +21,8 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var isOwnedByRun: Bool
     /// The moment of this status, monotonic nanoseconds.
     package var time: Int64
-    /// A sentence for each second cluster or leader among the members; an older supervisor does not say.
-    package var conflicts: [String]?
+    /// A sentence for each second cluster or leader among the members.
+    package var conflicts: [String]
     /// The id that most members have; leader, term and revision are those of that cluster.
     package var clusterID: UInt64?
     /// Who leads; empty while nobody does.
@@ -95,13 +95,12 @@ package struct MemberStatus: Codable, Hashable, Sendable {
     /// What it last said about itself; nil when it was never asked, or has no process.
     package var observation: MemberObservation?
     package var isLeader: Bool
-    /// Whether it answers with another cluster id; an older supervisor does not say.
-    package var isForeign: Bool?
+    /// Whether it answers with another cluster id.
+    package var isForeign: Bool
     /// How many log entries its state is behind the furthest member; nil when it does not answer.
     package var lag: UInt64?
     package var logPath: String
-    /// Its store; an older supervisor does not say.
-    package var store: MemberStore?
+    package var store: MemberStore
     package var isLearner: Bool
     /// True if it does not answer and the leader's member list lacks it; otherwise nil.
     package var isRemoved: Bool?

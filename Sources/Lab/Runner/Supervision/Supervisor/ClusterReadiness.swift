@@ -338,7 +338,7 @@ package struct ClusterReadiness: Sendable {
             }
         }
         guard deaths.isEmpty else { return deaths.joined() }
-        if let conflict = status.conflicts?.first { return "; \(conflict)" }
+        if let conflict = status.conflicts.first { return "; \(conflict)" }
         let refusals = late.lazy.compactMap { member in
             LastWords.refusal(logAt: member.logPath).map {
                 "; \(member.process.member) reports \"\($0)\", its log is \(member.logPath)\(advice)"
