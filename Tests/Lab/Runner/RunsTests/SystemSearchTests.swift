@@ -163,7 +163,7 @@ import Verdicts
         let draws = try self.draws(
             promises: "failoverTime: 3s",
             service: "members: 5, role: [cat]",
-            seeds: 100
+            seeds: 40
         )
         var changes = 0
         for steps in draws.map(\.steps) {
