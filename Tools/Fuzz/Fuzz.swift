@@ -4,12 +4,12 @@ import TestSupport
 
 /// Says to `ternd` and `tern` whatever a peer, a client or a file can say, and looks for traps.
 ///
-///     tern-fuzz [--seconds 60] [--seed 1] [--only NAME]     every ear in turn, or one
+///     tern-fuzz [--seconds 60] [--seed 1] [--only NAME]     every target in turn, or one
 ///     tern-fuzz --only NAME --seed N --cases 1              one case again
 ///     tern-fuzz --self-test                                 a planted trap has to be found
 ///
-/// Each ear listens in a process of its own, which notes the seed of every case before it begins: the
-/// death of the process names the case that killed it.
+/// Each target runs in its own process, which records the seed of every case before it begins, so that a
+/// crash identifies its case.
 @main struct Fuzz {
     private var seconds = 60.0
     private var seed: UInt64 = 1
@@ -62,52 +62,52 @@ import TestSupport
 
     private func run() async throws {
         if self.testsItself { return try await self.testItself() }
-        var ears = Ear.all
+        var targets = FuzzTarget.all
         if let only = self.only {
-            ears = (Ear.all + [Ear.planted]).filter { $0.name == only }
-            guard !ears.isEmpty else {
-                let names = Ear.all.map(\.name).joined(separator: ", ")
+            targets = (FuzzTarget.all + [FuzzTarget.planted]).filter { $0.name == only }
+            guard !targets.isEmpty else {
+                let names = FuzzTarget.all.map(\.name).joined(separator: ", ")
                 throw FixtureError("unknown fuzz target \(only). The targets are: \(names)")
             }
         }
-        if let note = self.note { return try await self.work(ears[0], note) }
-        try await self.listen(ears)
+        if let note = self.note { return try await self.work(targets[0], note) }
+        try await self.fuzz(targets)
     }
 
-    /// Gives ears their turns until the time is over; one that has died hears nothing more.
-    private func listen(_ all: [Ear]) async throws {
-        // Many short turns rather than one long one: no ear is left out, however it ends.
+    /// Runs the targets in turn until the time is over, and drops those that fail.
+    private func fuzz(_ all: [FuzzTarget]) async throws {
+        // Many short turns rather than one long one: no target is left out, however it ends.
         let turn = min(20, self.seconds / Double(all.count))
         let end = Date(timeIntervalSinceNow: self.seconds)
-        var (ears, seed, total) = (all, self.seed, 0)
+        var (targets, seed, total) = (all, self.seed, 0)
         repeat {
-            for ear in ears {
-                switch try await self.listen(ear, seed, seconds: turn, cases: self.cases) {
-                case .heard(let count):
-                    print("fuzz: \(ear.name): \(count) cases from seed \(seed)")
+            for target in targets {
+                switch try await self.fuzz(target, seed, seconds: turn, cases: self.cases) {
+                case .survived(let count):
+                    print("fuzz: \(target.name): \(count) cases from seed \(seed)")
                     total += count
                 case .died(let death):
                     print("fuzz: \(death)")
-                    ears.removeAll { $0.name == ear.name }
+                    targets.removeAll { $0.name == target.name }
                 }
             }
             seed &+= 1 << 32
-        } while self.cases == nil && Date() < end && !ears.isEmpty
-        let dead = all.count - ears.count
+        } while self.cases == nil && Date() < end && !targets.isEmpty
+        let dead = all.count - targets.count
         guard dead == 0 else { throw FixtureError("\(dead) of \(all.count) fuzz targets failed") }
         print("fuzz: no failure in \(total) cases")
     }
 
     /// Has a worker go through cases.
-    private func listen(
-        _ ear: Ear,
+    private func fuzz(
+        _ target: FuzzTarget,
         _ seed: UInt64,
         seconds: Double,
         cases: Int?
     ) async throws -> Turn {
         let directory = try TemporaryDirectory()
         let note = "\(directory.path)/note"
-        var arguments = ["--only", ear.name, "--seed", "\(seed)", "--note", note]
+        var arguments = ["--only", target.name, "--seed", "\(seed)", "--note", note]
         arguments += ["--seconds", "\(seconds)"]
         if let cases { arguments += ["--cases", "\(cases)"] }
         var environment = ProcessInfo.processInfo.environment
@@ -122,22 +122,22 @@ import TestSupport
             limit: .seconds(180)
         )
         let last = (try? String(contentsOfFile: note, encoding: .utf8)).flatMap { UInt64($0) }
-        if result.status == 0, let last { return .heard(Int(last &- seed) + 1) }
-        return .died(Death(ear: ear.name, first: seed, last: last ?? seed, result: result))
+        if result.status == 0, let last { return .survived(Int(last &- seed) + 1) }
+        return .died(Death(target: target.name, first: seed, last: last ?? seed, result: result))
     }
 
     /// Goes through cases, as the worker that may die of one.
-    private func work(_ ear: Ear, _ note: String) async throws {
+    private func work(_ target: FuzzTarget, _ note: String) async throws {
         let file = open(note, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw FixtureError("cannot write \(note)") }
-        let hear = try await ear.open()
+        let runCase = try await target.open()
         let end = Date(timeIntervalSinceNow: self.seconds)
         var (seed, count) = (self.seed, 0)
         while self.cases.map({ count < $0 }) ?? (count == 0 || Date() < end) {
             let text = Array("\(seed)".utf8)
             pwrite(file, text, text.count, 0)
             var random = SeededRandom(seed: seed)
-            try await hear(&random)
+            try await runCase(&random)
             seed &+= 1
             count += 1
         }
@@ -145,11 +145,11 @@ import TestSupport
 
     /// Shows that a trap is found, and found again from the seed that is named.
     private func testItself() async throws {
-        let first = try await self.listen(.planted, self.seed, seconds: 20, cases: nil)
+        let first = try await self.fuzz(.planted, self.seed, seconds: 20, cases: nil)
         guard case .died(let death) = first else {
             throw FixtureError("self-test: the planted crash was not detected")
         }
-        let second = try await self.listen(.planted, death.last, seconds: 20, cases: 1)
+        let second = try await self.fuzz(.planted, death.last, seconds: 20, cases: 1)
         guard case .died(let again) = second, again.last == death.last else {
             throw FixtureError("self-test: seed \(death.last) did not reproduce the planted crash")
         }
@@ -161,23 +161,23 @@ import TestSupport
 
 private enum Turn {
     /// So many cases, and it lives.
-    case heard(Int)
+    case survived(Int)
     case died(Death)
 }
 
 /// The case that ended a worker, and how to see it again.
 private struct Death: CustomStringConvertible {
-    let ear: String
+    let target: String
     /// The first case of its turn, and the one that it died of.
     let first: UInt64
     let last: UInt64
     let result: ToolResult
 
     var description: String {
-        let command = "tern-fuzz --only \(self.ear)"
+        let command = "tern-fuzz --only \(self.target)"
         let whole = "\(command) --seed \(self.first) --cases \(self.last &- self.first &+ 1)"
         return """
-            \(self.ear) failed (\(self.result.exit)) at seed \(self.last)
+            \(self.target) failed (\(self.result.exit)) at seed \(self.last)
             \(self.result.errors.prefix(1_500))\(self.result.output.suffix(2_000))
               replay: \(command) --seed \(self.last) --cases 1
               replay with the preceding cases: \(whole)
@@ -185,24 +185,24 @@ private struct Death: CustomStringConvertible {
     }
 }
 
-/// A fuzz target: something that takes in what others say.
-struct Ear: Sendable {
-    /// Says one thing, drawn from a seed; throws when it was answered as it must not be.
+/// A parser or handler of untrusted input, with a generator of cases for it.
+struct FuzzTarget: Sendable {
+    /// Feeds one random input to the target; throws if the response is wrong.
     typealias Case = (inout SeededRandom) async throws -> Void
 
     let name: String
-    /// Gets ready to listen, once for many cases.
+    /// Sets the target up, once for many cases.
     let open: @Sendable () async throws -> Case
 
-    static let all: [Ear] = [
+    static let all: [FuzzTarget] = [
         messages, json, log, database, ownDatabase, membership, requests, peers, v2, streams,
         configuration,
         clusterFile, experiment, history, run, control, answers, start, member,
         webSocket, certificates, revocations, pem,
     ]
 
-    /// Trusts a length that others say, as nothing here may, to show that such a trap is found.
-    static let planted = Ear(name: "planted") {
+    /// Trusts a length in its input, to show that the fuzzer finds such a crash.
+    static let planted = FuzzTarget(name: "planted") {
         { random in
             let bytes = random.damaged([3, 1, 2, 3])
             if let length = bytes.first { _ = bytes[Int(length)] }

@@ -74,8 +74,8 @@ enum HuntOptions {
         options.operations = 2_000
         // This bug also turns off the rule for torn batches, and must not be found by that alone.
         if PlantedBug.alive == .overlappingChanges { options.tearsReconfigurations = false }
-        for (place, kind) in HazardKind.allCases.enumerated() {
-            if kind == .bitRot || kind == .misdirectedWrite { options.hazards[place] = 0 }
+        for (place, kind) in UnscheduledFaultKind.allCases.enumerated() {
+            if kind == .bitRot || kind == .misdirectedWrite { options.unscheduledFaults[place] = 0 }
         }
         return options
     }

@@ -9,28 +9,28 @@ extension EtcdClient {
         let deadline = NIODeadline.now() + TimeAmount(self.options.timeout)
         _ = try await self.trying(.range, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
-            try await self.pass(for: .range, at: slot, deadline: deadline)
+            try await self.callCredentials(for: .range, at: slot, deadline: deadline)
         }
     }
 
     /// What a call is to show; logs in at `slot` when the client has credentials and needs a token.
     ///
     /// What it throws is about the call, which was not sent.
-    func pass(
+    func callCredentials(
         for shape: RPCShape,
         at slot: ConnectionSlot,
         deadline: NIODeadline
-    ) async throws(EtcdClientError) -> Pass {
+    ) async throws(EtcdClientError) -> CallCredentials {
         guard let credentials = self.options.credentials else {
-            return self.pass(with: self.options.token)
+            return self.callCredentials(with: self.options.token)
         }
         // etcd 3.4 refuses even a login that comes with a token which has ended.
-        guard shape.path != RPC.authenticate else { return self.pass(with: nil) }
-        let outcome = await self.login.pass(at: slot.endpoint, deadline: deadline) {
+        guard shape.path != RPC.authenticate else { return self.callCredentials(with: nil) }
+        let outcome = await self.login.callCredentials(at: slot.endpoint, deadline: deadline) {
             await self.logIn(credentials, at: slot, deadline: deadline)
         }
         switch outcome {
-        case .success(let pass): return pass
+        case .success(let callCredentials): return callCredentials
         case .failure(var error):
             error.operation = shape.name
             error.reason = "the login failed, so the request was not sent"
@@ -45,18 +45,19 @@ extension EtcdClient {
         }
     }
 
-    /// The error of a call that showed `pass`; when a login may mend it, the next call makes one.
+    /// The error of a call that sent `callCredentials`; when a login may mend it, the next call makes one.
     func refused(
         _ error: EtcdClientError,
-        showing pass: Pass,
+        showing callCredentials: CallCredentials,
         isDoubted: Bool = false
     ) -> EtcdClientError {
         if self.options.credentials != nil {
-            guard isDoubted || pass.isOutdated(by: error.message) else { return error }
-            self.login.forget(pass)
+            guard isDoubted || callCredentials.isOutdated(by: error.message) else { return error }
+            self.login.forget(callCredentials)
         } else {
             // A certificate is authenticated with every request, so the retry is its new login.
-            guard self.policy != nil, !pass.hasToken, Pass.isOldRevision(error.message)
+            guard self.policy != nil, !callCredentials.hasToken,
+                CallCredentials.isOldRevision(error.message)
             else { return error }
         }
         var error = error
@@ -71,8 +72,8 @@ extension EtcdClient {
         return error.wantsLogin
     }
 
-    private func pass(with token: String?) -> Pass {
-        Pass(token: token, requiresLeader: self.options.requireLeader)
+    private func callCredentials(with token: String?) -> CallCredentials {
+        CallCredentials(token: token, requiresLeader: self.options.requireLeader)
     }
 
     private func logIn(
@@ -93,16 +94,16 @@ extension EtcdClient {
                 try await self.send(
                     .authenticate,
                     request,
-                    self.pass(with: nil),
+                    self.callCredentials(with: nil),
                     at: slot,
                     deadline: end
                 )
-            return .success(self.pass(with: response.token))
+            return .success(self.callCredentials(with: response.token))
         } catch {
             // Like a read, it may be repeated whatever became of it.
             let failure = self.failure(.authenticate, error, at: slot, onlyReads: true)
             return failure.etcdError == .authNotEnabled
-                ? .success(self.pass(with: nil)) : .failure(failure)
+                ? .success(self.callCredentials(with: nil)) : .failure(failure)
         }
     }
 }

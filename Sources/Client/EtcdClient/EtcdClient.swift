@@ -39,7 +39,9 @@ public final class EtcdClient: Sendable {
         precondition(!endpoints.isEmpty, "a client needs an endpoint")
         self.endpoints = endpoints
         self.options = options
-        let first = options.token.map { Pass(token: $0, requiresLeader: options.requireLeader) }
+        let first = options.token.map {
+            CallCredentials(token: $0, requiresLeader: options.requireLeader)
+        }
         self.login = Login(first, group: group)
         self.slots = endpoints.map {
             ConnectionSlot(endpoint: $0, group: group, options: options.transport)
@@ -85,13 +87,23 @@ public final class EtcdClient: Sendable {
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async throws(EtcdClientError) -> Response {
-        let pass = try await self.pass(for: shape, at: slot, deadline: deadline)
+        let callCredentials = try await self.callCredentials(
+            for: shape,
+            at: slot,
+            deadline: deadline
+        )
         do throws(GRPCError) {
-            return try await self.send(shape, request, pass, at: slot, deadline: deadline)
+            return try await self.send(
+                shape,
+                request,
+                callCredentials,
+                at: slot,
+                deadline: deadline
+            )
         } catch {
             let onlyReads = (request as? TxnRequest)?.onlyReads ?? false
             let failure = self.failure(shape, error, at: slot, onlyReads: onlyReads)
-            throw self.refused(failure, showing: pass)
+            throw self.refused(failure, showing: callCredentials)
         }
     }
 
@@ -99,7 +111,7 @@ public final class EtcdClient: Sendable {
     func send<Request: WireMessage, Response: WireMessage>(
         _ shape: RPCShape,
         _ request: Request,
-        _ pass: Pass,
+        _ callCredentials: CallCredentials,
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async throws(GRPCError) -> Response {
@@ -107,7 +119,7 @@ public final class EtcdClient: Sendable {
         let reply = try await connection.unary(
             shape.path,
             ByteBuffer(bytes: request.encode()),
-            metadata: pass.metadata,
+            metadata: callCredentials.metadata,
             deadline: deadline
         )
         return try Self.decode(reply)

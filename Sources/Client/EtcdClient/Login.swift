@@ -3,12 +3,12 @@ import GRPCTransport
 import NIOCore
 import Synchronization
 
-/// What a call shows to be let in.
-struct Pass: Sendable {
-    /// What travels with the call, the token among it.
+/// The authentication token and other metadata of a call.
+struct CallCredentials: Sendable {
+    /// Includes the token, if there is one.
     let metadata: GRPCMetadata
     let hasToken: Bool
-    /// Which login it came of; 0 for none.
+    /// The number of the login that produced it; 0 for none.
     var number: UInt64 = 0
     /// Whether the call that has it waited for that login, so that another would bring nothing new.
     var isFresh = false
@@ -46,10 +46,10 @@ struct Pass: Sendable {
 ///
 /// The login is a task of its own: a call that gives up takes it from nobody else.
 final class Login: Sendable {
-    typealias Outcome = Result<Pass, EtcdClientError>
+    typealias Outcome = Result<CallCredentials, EtcdClientError>
 
     private struct State {
-        var pass: Pass?
+        var callCredentials: CallCredentials?
         /// The waiting calls, for each endpoint with a login in progress.
         var waiters: [Endpoint: [AsyncStream<Outcome>.Continuation]] = [:]
         var count: UInt64 = 0
@@ -58,23 +58,25 @@ final class Login: Sendable {
     private let group: any EventLoopGroup
     private let state: Mutex<State>
 
-    init(_ pass: Pass?, group: any EventLoopGroup) {
+    init(_ callCredentials: CallCredentials?, group: any EventLoopGroup) {
         self.group = group
-        self.state = Mutex(State(pass: pass))
+        self.state = Mutex(State(callCredentials: callCredentials))
     }
 
     /// The pass there is, or what comes of the login under way, or else of `logIn`; nil when the
     /// deadline or a cancellation comes first.
-    func pass(
+    func callCredentials(
         at endpoint: Endpoint,
         deadline: NIODeadline,
         logIn: @escaping @Sendable () async -> Outcome
     ) async -> Outcome? {
-        if let pass = self.state.withLock({ $0.pass }) { return .success(pass) }
+        if let callCredentials = self.state.withLock({ $0.callCredentials }) {
+            return .success(callCredentials)
+        }
         let (outcomes, waiter) = AsyncStream.makeStream(of: Outcome.self)
         let isFirst = self.state.withLock { state in
-            if let pass = state.pass {
-                waiter.yield(.success(pass))
+            if let callCredentials = state.callCredentials {
+                waiter.yield(.success(callCredentials))
                 return false
             }
             defer { state.waiters[endpoint, default: []].append(waiter) }
@@ -88,19 +90,21 @@ final class Login: Sendable {
     }
 
     /// Has the next call log in, unless another has done so since this pass was given.
-    func forget(_ pass: Pass) {
-        self.state.withLock { if $0.pass?.number == pass.number { $0.pass = nil } }
+    func forget(_ callCredentials: CallCredentials) {
+        self.state.withLock {
+            if $0.callCredentials?.number == callCredentials.number { $0.callCredentials = nil }
+        }
     }
 
     private func end(at endpoint: Endpoint, with outcome: Outcome) {
         self.state.withLock { state in
             state.count += 1
-            let told = outcome.map { pass in
-                var pass = pass
-                pass.number = state.count
-                state.pass = pass
-                pass.isFresh = true
-                return pass
+            let told = outcome.map { callCredentials in
+                var callCredentials = callCredentials
+                callCredentials.number = state.count
+                state.callCredentials = callCredentials
+                callCredentials.isFresh = true
+                return callCredentials
             }
             for waiter in state.waiters.removeValue(forKey: endpoint) ?? [] { waiter.yield(told) }
         }

@@ -59,7 +59,8 @@ public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
                     }
                     failures += 1
                     // Election reports a denial with the status Unknown, which counts as transient.
-                    guard client.mayRetry(error), error.wantsLogin || !Pass.denies(error.message),
+                    guard client.mayRetry(error),
+                        error.wantsLogin || !CallCredentials.denies(error.message),
                         resumes || failures < policy.attemptsMax,
                         await client.pause(policy, after: failures, before: end)
                     else { throw error }

@@ -8,7 +8,7 @@ import Synchronization
 final class StreamCall: Sendable {
     let slot: ConnectionSlot
     let client: EtcdClient
-    let pass: Pass
+    let callCredentials: CallCredentials
     private let shape: RPCShape
     private let stream: GRPCClientStream
     private let loop: any EventLoop
@@ -20,10 +20,17 @@ final class StreamCall: Sendable {
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async throws(EtcdClientError) {
-        self.pass = try await client.pass(for: shape, at: slot, deadline: deadline)
+        self.callCredentials = try await client.callCredentials(
+            for: shape,
+            at: slot,
+            deadline: deadline
+        )
         do throws(GRPCError) {
             let connection = try await slot.connection(deadline: deadline)
-            self.stream = try await connection.openStream(shape.path, metadata: self.pass.metadata)
+            self.stream = try await connection.openStream(
+                shape.path,
+                metadata: self.callCredentials.metadata
+            )
             self.loop = connection.eventLoop
         } catch {
             throw client.failure(shape, error, at: slot)
@@ -99,7 +106,7 @@ final class StreamCall: Sendable {
 
     private func failure(_ error: GRPCError) -> EtcdClientError {
         let failure = self.client.failure(self.shape, error, at: self.slot)
-        let classified = self.client.refused(failure, showing: self.pass)
+        let classified = self.client.refused(failure, showing: self.callCredentials)
         self.client.leave(self.slot, after: classified)
         return classified
     }

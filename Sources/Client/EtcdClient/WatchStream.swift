@@ -219,8 +219,8 @@ public final class WatchStream: AsyncSequence, Sendable {
                 reason.isEmpty ? "the watch was refused" : reason
             )
             // etcd 3.4 has these words for a token that has ended, too.
-            let isDoubted = Pass.denies(reason) && !call.pass.isFresh
-            throw client.refused(refusal, showing: call.pass, isDoubted: isDoubted)
+            let isDoubted = CallCredentials.denies(reason) && !call.callCredentials.isFresh
+            throw client.refused(refusal, showing: call.callCredentials, isDoubted: isDoubted)
         }
         return (call, response)
     }

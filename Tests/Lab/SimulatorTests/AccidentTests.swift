@@ -6,7 +6,7 @@ import Testing
 @Suite struct AccidentTests {
     /// What broke in short runs in which only such accidents happen, and how many there were of each kind.
     private func run(
-        _ kinds: [HazardKind],
+        _ kinds: [UnscheduledFaultKind],
         seeds: ClosedRange<UInt64>,
         _ change: (inout SwarmOptions) -> Void = { _ in }
     ) -> (broken: [String], struck: Coverage) {
@@ -19,11 +19,13 @@ import Testing
             options.rate = 30
             options.downTime = 1_000_000_000
             options.voters = 5
-            for (place, kind) in HazardKind.allCases.enumerated() where kinds.contains(kind) {
-                options.hazards[place] = 1_000_000_000
+            for (place, kind) in UnscheduledFaultKind.allCases.enumerated()
+            where kinds.contains(kind) {
+                options.unscheduledFaults[place] = 1_000_000_000
             }
-            for (place, kind) in ChoreKind.allCases.enumerated() where kind == .reconfigure {
-                options.chores[place] = 300_000_000
+            for (place, kind) in AdminOperationKind.allCases.enumerated() where kind == .reconfigure
+            {
+                options.adminOperations[place] = 300_000_000
             }
             change(&options)
             let result = Simulation.run(options)
@@ -35,13 +37,13 @@ import Testing
         return (broken, struck)
     }
 
-    @Test(arguments: [HazardKind.lostDisk, .olderCopy])
+    @Test(arguments: [UnscheduledFaultKind.lostDisk, .olderCopy])
     func `as long as a minority is struck, nothing is lost, and the struck are replaced`(
-        kind: HazardKind
+        kind: UnscheduledFaultKind
     ) {
         let (broken, struck) = self.run([kind], seeds: 1...4)
         #expect(broken == [])
-        let count = Coverage.cells.filter { $0.stroke == .hazard(kind) }
+        let count = Coverage.cells.filter { $0.disruption == .unscheduledFault(kind) }
             .reduce(0) { $0 + struck[$1] }
         // More than a minority of each run: who was struck first has been replaced by then.
         #expect(count > 4 * 2, "\(kind) struck \(count) times")

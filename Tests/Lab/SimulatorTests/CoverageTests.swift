@@ -27,13 +27,13 @@ import Testing
         #expect(self.reached(self.coverage(seeds: 1...1) { _ in }).isEmpty)
     }
 
-    @Test func `a stroke is counted under its own name, for whom it struck`() {
+    @Test func `a disruption is counted under its own name, for the member that it hit`() {
         let coverage = self.coverage(seeds: 1...4) { options in
-            let place = HazardKind.allCases.firstIndex(of: .pause) ?? 0
-            options.hazards[place] = 300_000_000
+            let place = UnscheduledFaultKind.allCases.firstIndex(of: .pause) ?? 0
+            options.unscheduledFaults[place] = 300_000_000
         }
         let reached = self.reached(coverage)
-        #expect(Set(reached.map(\.stroke)) == [.hazard(.pause)])
+        #expect(Set(reached.map(\.disruption)) == [.unscheduledFault(.pause)])
         #expect(Set(reached.map(\.role)).isSuperset(of: [.leader, .follower]))
         // A leader that stands still for long is replaced, and others are struck meanwhile.
         #expect(Set(reached.map(\.phase)) == [.steady, .electing])
@@ -49,28 +49,36 @@ import Testing
             )
         }
         let reached = self.reached(coverage)
-        #expect(Set(reached.map(\.stroke)) == [.fault(.isolate)])
+        #expect(Set(reached.map(\.disruption)) == [.fault(.isolate)])
         // One member is isolated at a time, about once a second.
         #expect(reached.reduce(0) { $0 + coverage[$1] } <= 2 * 7)
     }
 
-    @Test func `leaders go into exile, and nobody else does`() {
-        let coverage = self.coverage(seeds: 1...8) { $0.exile = 1 }
+    @Test func `isolate-leader isolates or pauses only leaders`() {
+        let coverage = self.coverage(seeds: 1...8) { $0.isolateLeader = 1 }
         // A member may die while it starts, whatever else goes wrong.
-        let exiles = self.reached(coverage).filter { $0.stroke.group == "faults" }
-        #expect(Set(exiles.map(\.stroke)) == [.fault(.isolate), .fault(.pause)])
-        #expect(Set(exiles.map(\.role)) == [.leader])
+        let isolations = self.reached(coverage).filter { $0.disruption.group == "faults" }
+        #expect(Set(isolations.map(\.disruption)) == [.fault(.isolate), .fault(.pause)])
+        #expect(Set(isolations.map(\.role)) == [.leader])
         // More than one in a run: whoever led next was sent away, too.
-        #expect(exiles.reduce(0) { $0 + coverage[$1] } > 8)
+        #expect(isolations.reduce(0) { $0 + coverage[$1] } > 8)
     }
 
     @Test func `torn reconfigurations stall a follower, cut its power and isolate it`() {
         let coverage = self.coverage(seeds: 1...3) { options in
             options.tearsReconfigurations = true
-            options.chores = ChoreKind.allCases.map { $0 == .reconfigure ? 500_000_000 : 0 }
+            options.adminOperations = AdminOperationKind.allCases.map {
+                $0 == .reconfigure ? 500_000_000 : 0
+            }
         }
-        let strokes = Set(self.reached(coverage).filter { $0.role == .follower }.map(\.stroke))
-        #expect(strokes.isSuperset(of: [.hazard(.stalledDisk), .hazard(.power), .fault(.isolate)]))
+        let disruptions = Set(
+            self.reached(coverage).filter { $0.role == .follower }.map(\.disruption)
+        )
+        #expect(
+            disruptions.isSuperset(of: [
+                .unscheduledFault(.stalledDisk), .unscheduledFault(.power), .fault(.isolate),
+            ])
+        )
     }
 
     @Test func `what cannot be reached is not reached`() {
@@ -88,7 +96,7 @@ import Testing
 
     @Test func `a coverage is the same after it was one word`() throws {
         let coverage = self.coverage(seeds: 3...3) { options in
-            options.hazards = HazardKind.allCases.map { _ in 500_000_000 }
+            options.unscheduledFaults = UnscheduledFaultKind.allCases.map { _ in 500_000_000 }
         }
         #expect(try #require(Coverage(word: coverage.word)) == coverage)
         #expect(Coverage(word: Coverage().word) == Coverage())

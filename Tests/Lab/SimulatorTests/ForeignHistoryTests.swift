@@ -32,7 +32,7 @@ import Workloads
         var undecided: [String] = []
         for seed in seeds {
             let result = self.simulate(kind, SwarmOptions(drawnFrom: seed))
-            let verdict = Judgement(
+            let verdict = RunEvaluation(
                 of: result.history.amongForeignWrites(seed: seed),
                 held: result.expectations
             )
@@ -54,7 +54,7 @@ import Workloads
         let revision = history.watchEvents[history.watchBatches[message].events.lowerBound].keyValue
             .modRevision
         history.watchBatches.remove(at: message)
-        let finding = Judgement(of: history, held: .unspoken).outcome.violations.first
+        let finding = RunEvaluation(of: history, held: .unspoken).outcome.violations.first
         #expect(finding?.name.hasPrefix("watch-") == true)
         #expect(
             finding?.detail.contains("at revision \(revision)") == true,

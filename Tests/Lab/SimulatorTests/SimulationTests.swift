@@ -23,7 +23,7 @@ import Workloads
     ) {
         let result = Simulation.run(self.short(seed))
         #expect(result.violation == nil, "seed \(seed): \(result.trace.joined(separator: "\n"))")
-        #expect(result.judgement != nil)
+        #expect(result.evaluation != nil)
     }
 
     @Test func `every property holds for seeds that nobody has seen`() {
@@ -96,7 +96,9 @@ import Workloads
         options.faultPhase = 40_000_000_000
         options.commitTicks = 20
         options.losesMinority = true
-        options.chores = ChoreKind.allCases.map { $0 == .reconfigure ? 30_000_000_000 : 0 }
+        options.adminOperations = AdminOperationKind.allCases.map {
+            $0 == .reconfigure ? 30_000_000_000 : 0
+        }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
         #expect(result.lossesDuringChanges > 0)
@@ -157,13 +159,13 @@ import Workloads
         options.watchProgressTicks = 10
         options.watchFragmentBytes = 300
         options.downTime = 300_000_000
-        for hazard in [HazardKind.kill, .pause] {
-            let place = try #require(HazardKind.allCases.firstIndex(of: hazard))
-            options.hazards[place] = 4_000_000_000
+        for unscheduledFault in [UnscheduledFaultKind.kill, .pause] {
+            let place = try #require(UnscheduledFaultKind.allCases.firstIndex(of: unscheduledFault))
+            options.unscheduledFaults[place] = 4_000_000_000
         }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
-        let reports = try #require(result.judgement).checks.reports
+        let reports = try #require(result.evaluation).checks.reports
         return Dictionary(uniqueKeysWithValues: reports.map { ($0.subject.rawValue, $0.outcome) })
     }
 
@@ -206,13 +208,17 @@ import Workloads
         where ![.transactions, .lock, .api, .set, .append, .own].contains(kind) {
             #expect(drawn.count { $0.workload.kind == kind } > 25, "\(kind)")
         }
-        for kind in HazardKind.allCases.indices {
-            let count = drawn.count { $0.hazards[kind] > 0 }
-            #expect(count > 100 && count < 300, "\(HazardKind.allCases[kind]) in \(count) of 400")
-        }
-        for kind in ChoreKind.allCases.indices {
+        for kind in UnscheduledFaultKind.allCases.indices {
+            let count = drawn.count { $0.unscheduledFaults[kind] > 0 }
             #expect(
-                drawn.contains { $0.chores[kind] > 0 } && drawn.contains { $0.chores[kind] == 0 }
+                count > 100 && count < 300,
+                "\(UnscheduledFaultKind.allCases[kind]) in \(count) of 400"
+            )
+        }
+        for kind in AdminOperationKind.allCases.indices {
+            #expect(
+                drawn.contains { $0.adminOperations[kind] > 0 }
+                    && drawn.contains { $0.adminOperations[kind] == 0 }
             )
         }
         #expect(drawn[0].fields.map(\.value) != drawn[1].fields.map(\.value))
@@ -241,13 +247,13 @@ import Workloads
         return found
     }
 
-    private func place(_ kind: HazardKind) -> Int {
-        HazardKind.allCases.firstIndex(of: kind) ?? 0
+    private func place(_ kind: UnscheduledFaultKind) -> Int {
+        UnscheduledFaultKind.allCases.firstIndex(of: kind) ?? 0
     }
 
     @Test func `disks that lie are seen`() {
         let found = self.findings(.lyingDisk, seeds: 1...6) { options in
-            options.hazards[self.place(.blackout)] = 2_000_000_000
+            options.unscheduledFaults[self.place(.blackout)] = 2_000_000_000
             options.downTime = 100_000_000
             options.commitTicks = 50
         }

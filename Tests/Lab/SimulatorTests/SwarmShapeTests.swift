@@ -8,7 +8,9 @@ import Testing
         shape.voters = 5
         shape.operations = 0
         shape.run = 3
-        shape.without = [.hazard(.pause), .fault(.pause), .chore(.compact), .loss]
+        shape.without = [
+            .unscheduledFault(.pause), .fault(.pause), .adminOperation(.compact), .loss,
+        ]
         #expect(
             shape.arguments == [
                 "--voters", "5", "--operations", "0", "--run", "3",
@@ -34,14 +36,14 @@ import Testing
     }
 
     @Test(arguments: [
-        ("triggered-faults", "ambushes", SwarmPart.ambushes),
-        ("partition-on-removal", "wedges", .wedges),
-        ("kill-new-leader", "regicide", .regicide),
-        ("isolate-leader", "exile", .exile),
+        ("triggered-faults", "ambushes", SwarmPart.triggeredFaults),
+        ("partition-on-removal", "wedges", .partitionOnRemoval),
+        ("kill-new-leader", "regicide", .killNewLeader),
+        ("isolate-leader", "exile", .isolateLeader),
         ("duplication", "repetition", .repetition),
-        ("kill", "crash", .hazard(.kill)),
-        ("cut", "clog", .hazard(.cut)),
-        ("defrag", "defragment", .chore(.defrag)),
+        ("kill", "crash", .unscheduledFault(.kill)),
+        ("cut", "clog", .unscheduledFault(.cut)),
+        ("defrag", "defragment", .adminOperation(.defrag)),
     ])
     func `both spellings are accepted, and the plain name is printed`(
         name: String,

@@ -12,13 +12,13 @@ import Workloads
         options.operations = 900
         options.workload.kind = .transactions
         options.downTime = 300_000_000
-        for hazard in [HazardKind.kill, .pause] {
-            let place = try #require(HazardKind.allCases.firstIndex(of: hazard))
-            options.hazards[place] = 4_000_000_000
+        for unscheduledFault in [UnscheduledFaultKind.kill, .pause] {
+            let place = try #require(UnscheduledFaultKind.allCases.firstIndex(of: unscheduledFault))
+            options.unscheduledFaults[place] = 4_000_000_000
         }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
-        let sweep = try #require(result.judgement).checks.sweep
+        let sweep = try #require(result.evaluation).checks.sweep
         #expect(sweep.verdict == .valid && sweep.writes > 200 && sweep.failed > 20, "\(sweep)")
     }
 }

@@ -78,11 +78,11 @@ import Testing
         ] as [(String, Int128)]
     )
     func `a span is the exact sum of its parts`(_ text: String, _ nanoseconds: Int128) {
-        #expect(Measure.spans.total(of: text) == nanoseconds)
+        #expect(QuantityParser.spans.total(of: text) == nanoseconds)
     }
 
     @Test(arguments: ["", ".s", "1.2.3s", "1 s", "1s ", "1", "-1s", "1d", "٣s"])
     func `anything else is none`(_ text: String) {
-        #expect(Measure.spans.total(of: text) == nil)
+        #expect(QuantityParser.spans.total(of: text) == nil)
     }
 }

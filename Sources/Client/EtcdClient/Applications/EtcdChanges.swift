@@ -60,7 +60,7 @@ public struct EtcdChanges: AsyncSequence, Sendable {
         private static func end(_ response: WatchResponse, at endpoint: Endpoint) -> EtcdClientError
         {
             let isCompacted = response.compactRevision != 0
-            let isDenied = Pass.denies(response.cancelReason)
+            let isDenied = CallCredentials.denies(response.cancelReason)
             return EtcdClientError(
                 endpoint: endpoint,
                 operation: RPCShape.watch.name,

@@ -61,27 +61,32 @@ extension EtcdClient {
         ttl: Duration = .seconds(60),
         _ body: @escaping @Sendable (EtcdHold) async throws -> Value
     ) async throws -> Value {
-        let (line, value) = (Line(name: election.etcdBytes), value.etcdBytes)
+        let (queue, value) = (WaitQueue(name: election.etcdBytes), value.etcdBytes)
         return try await self.withLease(ttl: ttl) { lease in
             // The loss of the lease ends these, however long they take.
-            let hold = try await Self.repeating { try await self.enter(line, value, lease) }
-            while try await !Self.repeating({ try await self.advance(hold, in: line) }) {}
+            let hold = try await Self.repeating { try await self.enter(queue, value, lease) }
+            while try await !Self.repeating({ try await self.advance(hold, in: queue) }) {}
             return try await body(hold)
         }
     }
 
     /// Returns the current leader of an election with its value; nil if there is no leader.
     public func leader(of election: some EtcdBytes) async throws(EtcdClientError) -> EtcdEntry? {
-        try await self.range(Line(name: election.etcdBytes).first).kvs.first.map(EtcdEntry.init)
+        try await self.range(WaitQueue(name: election.etcdBytes).first).kvs.first.map(
+            EtcdEntry.init
+        )
     }
 
     /// Takes a place in the line, or finds the one that an attempt before it took.
     ///
     /// The service Lock is not used: its call cannot move to another member, and one that is given up takes
     /// the key from the next attempt.
-    private func enter(_ line: Line, _ value: [UInt8], _ lease: EtcdLease) async throws -> EtcdHold
-    {
-        let key = line.key(of: lease.id)
+    private func enter(
+        _ queue: WaitQueue,
+        _ value: [UInt8],
+        _ lease: EtcdLease
+    ) async throws -> EtcdHold {
+        let key = queue.key(of: lease.id)
         let result = try await self.transaction(
             if: [.absent(key)],
             then: [.put(key, value, lease: lease)],
@@ -92,8 +97,8 @@ extension EtcdClient {
     }
 
     /// Whether a place is the first; if not, waits until something happens to the one before it.
-    private func advance(_ hold: EtcdHold, in line: Line) async throws -> Bool {
-        let before = EtcdStep(request: .requestRange(line.last(before: hold.fencingRevision)))
+    private func advance(_ hold: EtcdHold, in queue: WaitQueue) async throws -> Bool {
+        let before = EtcdStep(request: .requestRange(queue.last(before: hold.fencingRevision)))
         let result = try await self.transaction(if: [.holds(hold)], then: [before])
         guard result.succeeded else { throw EtcdLeaseLost(lease: hold.lease, cause: nil) }
         guard let other = result.entries.first else { return true }

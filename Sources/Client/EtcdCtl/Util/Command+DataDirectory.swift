@@ -65,17 +65,17 @@ extension Command {
             dataDirectory: directory,
             walDirectory: wal.isEmpty ? nil : wal
         )
-        let keeper = try migration.keeper
+        let backendKind = try migration.backendKind
         let dropsV2 = invocation.isOn(.dropV2)
-        let leavesTernd = keeper == .ternd || migration.isMoveToEtcdUnfinished
+        let leavesTernd = backendKind == .ternd || migration.isMoveToEtcdUnfinished
         guard !dropsV2 || store == .etcd && leavesTernd else {
             throw Failure.usage("--drop-v2 requires --to etcd and a ternd data directory")
         }
         guard store != .ternd else {
-            if keeper == .etcd { try Self.convertForTernd(migration, invocation) }
+            if backendKind == .etcd { try Self.convertForTernd(migration, invocation) }
             return Console.note("\(directory) is for ternd")
         }
-        guard store != nil || keeper == .etcd else {
+        guard store != nil || backendKind == .etcd else {
             throw Failure(
                 """
                 \(directory) is for ternd, which has no storage version; add --to etcd to \
@@ -117,10 +117,10 @@ extension Invocation {
         throw Failure("required flag(s) \"\(option.name)\" not set")
     }
 
-    fileprivate var targetStore: Keeper? {
+    fileprivate var targetStore: BackendKind? {
         get throws(Failure) {
             guard self.isGiven(.targetStore) else { return nil }
-            guard let store = Keeper(rawValue: self.text(.targetStore)) else {
+            guard let store = BackendKind(rawValue: self.text(.targetStore)) else {
                 throw .usage(
                     "--to takes ternd or etcd, not \(GoValue.quoted(self.text(.targetStore)))"
                 )
@@ -129,7 +129,7 @@ extension Invocation {
         }
     }
 
-    fileprivate func targetVersion(for store: Keeper?) throws(Failure) -> ClusterVersion? {
+    fileprivate func targetVersion(for store: BackendKind?) throws(Failure) -> ClusterVersion? {
         guard store == nil || self.isGiven(.targetVersion) else { return nil }
         guard store != .ternd else {
             throw .usage("--target-version cannot be used with --to ternd")

@@ -25,10 +25,10 @@ package struct MeasuredFinding: Sendable, Hashable {
         self.sentence = sentence
     }
 
-    static func all(of judgement: Judgement, _ assessment: Assessment) -> [Self] {
-        let course = judgement.course
+    static func all(of evaluation: RunEvaluation, _ overview: RunOverview) -> [Self] {
+        let analysis = evaluation.analysis
         var all: [Self] = []
-        if let count = judgement.missingWrites, count.total > 0 {
+        if let count = evaluation.missingWrites, count.total > 0 {
             all.append(
                 Self(
                     .lostWrites,
@@ -36,7 +36,7 @@ package struct MeasuredFinding: Sendable, Hashable {
                 )
             )
         }
-        if course.setup.skipsSyncs {
+        if analysis.setup.skipsSyncs {
             all.append(
                 Self(
                     .noSync,
@@ -44,28 +44,30 @@ package struct MeasuredFinding: Sendable, Hashable {
                 )
             )
         }
-        if !assessment.steps.isEmpty, let sentence = course.lackOfTolerance {
+        if !overview.steps.isEmpty, let sentence = analysis.lackOfTolerance {
             all.append(Self(.memberQuorum, sentence))
         }
-        all += Self.externalPauses(course) + Self.containerKills(course) + Self.zones(course)
-        all += Self.alarms(assessment.samples, course.clock)
-        all += assessment.components.flatMap { Self.component($0, course) }
-        if let gap = assessment.controllerGaps.max(by: { $0.time.count < $1.time.count }) {
+        all += Self.externalPauses(analysis) + Self.containerKills(analysis) + Self.zones(analysis)
+        all += Self.alarms(overview.samples, analysis.clock)
+        all += overview.components.flatMap { Self.component($0, analysis) }
+        if let gap = overview.controllerGaps.max(by: { $0.time.count < $1.time.count }) {
             all.append(
                 Self(
                     .noController,
-                    "No controller-manager was active for \(gap.text), from \(course.clock.moment(gap.time.lowerBound))."
+                    "No controller-manager was active for \(gap.text), from \(analysis.clock.moment(gap.time.lowerBound))."
                 )
             )
         }
-        all += Self.apiFailures(course) + Self.serviceLeaders(course)
+        all += Self.apiFailures(analysis) + Self.serviceLeaders(analysis)
         // The faults of a cluster that the lab only observes are unknown.
-        if course.availability == nil { all += Self.elections(course) + Self.outages(judgement) }
-        return all + assessment.roundTrips.compactMap(Self.deviation)
+        if analysis.availability == nil {
+            all += Self.elections(analysis) + Self.outages(evaluation)
+        }
+        return all + overview.roundTrips.compactMap(Self.deviation)
     }
 
-    private static func externalPauses(_ course: RunCourse) -> [Self] {
-        let pauses = course.history.events(of: MemberStateEvent.self).filter {
+    private static func externalPauses(_ analysis: RunAnalysis) -> [Self] {
+        let pauses = analysis.history.events(of: MemberStateEvent.self).filter {
             $0.event.state == .paused && $0.event.isExternal
         }
         return Dictionary(grouping: pauses, by: \.event.member).sorted { $0.key < $1.key }.map {
@@ -74,20 +76,22 @@ package struct MeasuredFinding: Sendable, Hashable {
             let count = own.count > 1 ? "\(Figures.count(own.count)) times, first " : ""
             return Self(
                 .externalPause,
-                "A signal from outside the lab froze \(member) \(count)at \(course.clock.moment(own[0].time))."
+                "A signal from outside the lab froze \(member) \(count)at \(analysis.clock.moment(own[0].time))."
             )
         }
     }
 
     /// The changes of the leader in further services, which the tables of the first one do not show.
-    private static func serviceLeaders(_ course: RunCourse) -> [Self] {
-        let voters = Set(course.timeline.voters.flatMap(\.members))
-        let claims = course.claims.all.filter { !$0.service.isEmpty && !voters.contains($0.member) }
+    private static func serviceLeaders(_ analysis: RunAnalysis) -> [Self] {
+        let voters = Set(analysis.timeline.voters.flatMap(\.members))
+        let claims = analysis.claims.all.filter {
+            !$0.service.isEmpty && !voters.contains($0.member)
+        }
         return Dictionary(grouping: claims, by: \.service).sorted { $0.key < $1.key }.compactMap {
             service,
             own in
             let changes = zip(own, own.dropFirst()).filter { $0.member != $1.member }.map {
-                "\($1.member) at \(course.clock.moment($1.since))"
+                "\($1.member) at \(analysis.clock.moment($1.since))"
             }
             guard !changes.isEmpty else { return nil }
             let more = changes.count > 5 ? ", and others" : ""
@@ -98,22 +102,25 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
     }
 
-    private static func containerKills(_ course: RunCourse) -> [Self] {
-        let kills = course.history.events(of: ContainerEvent.self).compactMap { time, event in
+    private static func containerKills(_ analysis: RunAnalysis) -> [Self] {
+        let kills = analysis.history.events(of: ContainerEvent.self).compactMap { time, event in
             event.cause.map { (time: time, phrase: "\(event.member) was killed \($0)") }
         }
         return Dictionary(grouping: kills, by: \.phrase).sorted { $0.key < $1.key }.map {
             phrase,
             own in
             let count = own.count > 1 ? "\(Figures.count(own.count)) times, first " : ""
-            return Self(.containerKill, "\(phrase) \(count)at \(course.clock.moment(own[0].time)).")
+            return Self(
+                .containerKill,
+                "\(phrase) \(count)at \(analysis.clock.moment(own[0].time))."
+            )
         }
     }
 
-    private static func zones(_ course: RunCourse) -> [Self] {
-        guard course.timeline.hasQuorums else { return [] }
+    private static func zones(_ analysis: RunAnalysis) -> [Self] {
+        guard analysis.timeline.hasQuorums else { return [] }
         let (voters, zones, critical) = (
-            course.initialVoters, course.zoneVoters, course.criticalZones
+            analysis.initialVoters, analysis.zoneVoters, analysis.criticalZones
         )
         if critical.isEmpty, let most = zones.map(\.voters).max(), most > 0,
             zones.map(\.voters).reduce(0, +) == voters.count
@@ -148,8 +155,9 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
     }
 
-    private static func component(_ component: ComponentCourse, _ course: RunCourse) -> [Self] {
-        let clock = course.clock
+    private static func component(_ component: ComponentTimeline, _ analysis: RunAnalysis) -> [Self]
+    {
+        let clock = analysis.clock
         func times(_ change: ComponentEvent.Change) -> String? {
             let count = component.count(change)
             return component.changes.first { $0.change == change }.map {
@@ -167,7 +175,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             Self(
                 .expiredLease,
                 "The lease of \(name) expired while it was frozen for \(SpanText.rounded(Int64($0.count)))."
-                    + (course.setup.managerCount == 1
+                    + (analysis.setup.managerCount == 1
                         ? " A second instance would have taken over." : "")
             )
         }
@@ -179,28 +187,30 @@ package struct MeasuredFinding: Sendable, Hashable {
     }
 
     /// For each apiserver, the worst of the faults that spared it and left a quorum.
-    private static func apiFailures(_ course: RunCourse) -> [Self] {
-        course.setup.apiservers.compactMap { name in
-            let counts = course.outages.filter {
-                !course.faults[$0.fault].touches([name])
-                    && !course.majority.gaps.contains(where: $0.window.overlaps)
+    private static func apiFailures(_ analysis: RunAnalysis) -> [Self] {
+        analysis.setup.apiservers.compactMap { name in
+            let counts = analysis.outages.filter {
+                !analysis.faults[$0.fault].touches([name])
+                    && !analysis.majority.gaps.contains(where: $0.window.overlaps)
             }.compactMap { row in
                 row.lateFailedRequests?.members[name].map { (fault: row.fault, count: $0) }
             }
             guard let worst = counts.max(by: { $0.count.share < $1.count.share }),
                 worst.count.failed > 0
             else { return nil }
-            let isBusy = course.lateness.isOverloaded(during: course.outages[worst.fault].window)
+            let isBusy = analysis.lateness.isOverloaded(
+                during: analysis.outages[worst.fault].window
+            )
             return Self(
                 .apiFailures,
-                "\(name) still failed \(worst.count.text) of its requests after the first 5 s of \(course.faults[worst.fault].rowTitle)."
+                "\(name) still failed \(worst.count.text) of its requests after the first 5 s of \(analysis.faults[worst.fault].rowTitle)."
                     + (isBusy ? " This machine was busy, which may have added to that." : "")
             )
         }
     }
 
-    private static func elections(_ course: RunCourse) -> [Self] {
-        let counts = Dictionary(grouping: course.elections.filter(\.isClosed), by: \.fault)
+    private static func elections(_ analysis: RunAnalysis) -> [Self] {
+        let counts = Dictionary(grouping: analysis.elections.filter(\.isClosed), by: \.fault)
             .mapValues(\.count)
         var all: [Self] = []
         if let count = counts[nil] {
@@ -212,8 +222,8 @@ package struct MeasuredFinding: Sendable, Hashable {
             )
         }
         // A rolling operation may meet several leaders.
-        let repeated = course.faults.indices.filter {
-            !course.faults[$0].fault.isInstant && counts[$0, default: 0] > 1
+        let repeated = analysis.faults.indices.filter {
+            !analysis.faults[$0].fault.isInstant && counts[$0, default: 0] > 1
         }
         if let first = repeated.first {
             let more =
@@ -223,20 +233,20 @@ package struct MeasuredFinding: Sendable, Hashable {
             all.append(
                 Self(
                     .repeatedElections,
-                    "\(counts[first, default: 0]) elections followed \(course.faults[first].rowTitle)\(more)."
+                    "\(counts[first, default: 0]) elections followed \(analysis.faults[first].rowTitle)\(more)."
                 )
             )
         }
         return all
     }
 
-    private static func outages(_ judgement: Judgement) -> [Self] {
-        let (course, resolution) = (judgement.course, judgement.writeResolution)
+    private static func outages(_ evaluation: RunEvaluation) -> [Self] {
+        let (analysis, resolution) = (evaluation.analysis, evaluation.writeResolution)
         var all: [Self] = []
-        let unexplained = course.writes.outages.filter { $0.fault == nil }
+        let unexplained = analysis.writes.outages.filter { $0.fault == nil }
         if let longest = unexplained.widest {
             let late = unexplained.count {
-                10 * course.harnessDelay(in: $0.time) > $0.counted.length
+                10 * analysis.harnessDelay(in: $0.time) > $0.counted.length
             }
             let doubt =
                 late == 0
@@ -245,18 +255,18 @@ package struct MeasuredFinding: Sendable, Hashable {
             let text =
                 "Clients saw \(Figures.quantity(unexplained.count, "write outage")) that began while no step on the cluster was active or recovering."
                 + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(resolution.duration(of: longest.wholeBounds))."
-            let sentences = text + course.otherSteps(during: longest) + doubt
+            let sentences = text + analysis.otherSteps(during: longest) + doubt
             all.append(Self(.outagesWithoutFault, sentences))
         }
-        let outages = course.writes.outages
-        if course.faults.count > 1, let longest = outages.longest, !longest.counted.isEmpty,
+        let outages = analysis.writes.outages
+        if analysis.faults.count > 1, let longest = outages.longest, !longest.counted.isEmpty,
             let fault = longest.fault
         {
             let scope = outages.contains { $0.withoutQuorum > 0 } ? " with an intact quorum" : ""
             let length = resolution.duration(of: longest.bounds)
             let text =
-                "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
-            all.append(Self(.longestOutage, text + course.otherSteps(during: longest)))
+                "The longest write outage\(scope), \(length), followed \(analysis.faults[fault].rowTitle)."
+            all.append(Self(.longestOutage, text + analysis.otherSteps(during: longest)))
         }
         return all
     }

@@ -14,9 +14,9 @@ package enum Redundancy: Sendable, Hashable {
     /// It was not seen before the next event, or a voter was still out of service.
     case notObserved
 
-    init(after fault: FaultRecord, in course: RunCourse) {
-        let timeline = course.timeline
-        let time = fault.requestedStart..<max(fault.requestedStart, fault.end ?? course.duration)
+    init(after fault: FaultRecord, in analysis: RunAnalysis) {
+        let timeline = analysis.timeline
+        let time = fault.requestedStart..<max(fault.requestedStart, fault.end ?? analysis.duration)
         let (before, after) = (
             timeline.voters(at: time.lowerBound), timeline.voters(at: time.upperBound)
         )
@@ -40,7 +40,7 @@ package enum Redundancy: Sendable, Hashable {
         let returns = affected.map { timeline.starts(of: $0, in: time).last ?? origin }
         for (member, start) in zip(affected, returns) {
             // A replacement catches up as a learner, and votes only after its promotion.
-            guard let caughtUp = course.catchUps.next(of: member, from: start),
+            guard let caughtUp = analysis.catchUps.next(of: member, from: start),
                 let voting = timeline.voters(at: caughtUp).contains(member)
                     ? caughtUp
                     : timeline.voters.first(where: {
@@ -51,13 +51,13 @@ package enum Redundancy: Sendable, Hashable {
             (origin, last) = (min(origin, start), max(last, voting))
         }
         // Of the earlier faults, only a restore matters.
-        let hasRestore = course.majority.touchesRestore(origin..<last)
-        let first = hasRestore ? 0 : course.faults.countInFront { $0.requestedStart < end }
-        let others = course.faults[first...].prefix { $0.requestedStart <= last }.filter {
+        let hasRestore = analysis.majority.touchesRestore(origin..<last)
+        let first = hasRestore ? 0 : analysis.faults.countInFront { $0.requestedStart < end }
+        let others = analysis.faults[first...].prefix { $0.requestedStart <= last }.filter {
             $0.id != fault.id && $0.end ?? .max > origin
         }
         guard !others.contains(where: { $0.requestedStart >= end || $0.isRestore }),
-            !after.contains(where: course.states.state(at: last).isImpaired)
+            !after.contains(where: analysis.states.state(at: last).isImpaired)
         else { return }
         self = .restored(after: last - origin)
     }

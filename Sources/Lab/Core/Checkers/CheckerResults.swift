@@ -49,9 +49,9 @@ package struct CheckerResults: Sendable {
         reportsWatches: Bool = true,
         isPatient: Bool = true
     ) {
-        let courses = LeaseCourse.all(of: history)
+        let timelines = LeaseTimeline.all(of: history)
         var contradiction: Violation?
-        if history.watches.isEmpty, courses.isEmpty {
+        if history.watches.isEmpty, timelines.isEmpty {
             self.sweep = RevisionSweep.check(history, options: options)
         } else {
             let revisions = CondensedRevisions(of: history)
@@ -63,9 +63,9 @@ package struct CheckerResults: Sendable {
                     WatchCheck.check(revisions.history, swept)
                 )
             }
-            if !courses.isEmpty {
+            if !timelines.isEmpty {
                 let outcome = LeaseCheck.check(
-                    courses,
+                    timelines,
                     of: revisions.history,
                     swept,
                     options: lease

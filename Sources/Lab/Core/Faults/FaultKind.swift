@@ -5,7 +5,7 @@ import Basics
 /// Each kind is a static constant in the folder of its class.
 public struct FaultKind: Sendable {
     typealias Reading = @Sendable (inout FaultWords) throws(FaultSyntaxError) -> Fault
-    typealias Drawing = @Sendable (inout FaultDrawing) -> Fault?
+    typealias Generate = @Sendable (inout FaultGenerator) -> Fault?
 
     /// The registry of classes.
     ///
@@ -25,7 +25,7 @@ public struct FaultKind: Sendable {
     /// A word that it leaves over is an error.
     let read: Reading
     /// Generates a fault for a nemesis; nil if the members do not allow it.
-    let draw: Drawing
+    let draw: Generate
     package let operands: FaultOperands
     /// At most two flags and two options with a value.
     package let options: [FaultOption]
@@ -46,7 +46,7 @@ public struct FaultKind: Sendable {
         summary: String,
         details: String = "",
         read: @escaping Reading,
-        draw: @escaping Drawing
+        draw: @escaping Generate
     ) {
         let flags = options.count { $0.value == nil }
         precondition(

@@ -9,7 +9,7 @@ public enum SpanText {
     ///
     /// - Throws: `FaultSyntaxError` for anything but decimal numbers, each with its unit.
     public static func parse(_ text: some StringProtocol) throws(FaultSyntaxError) -> Int64 {
-        guard let nanoseconds = Measure.spans.total(of: text) else {
+        guard let nanoseconds = QuantityParser.spans.total(of: text) else {
             throw FaultSyntaxError(
                 "\"\(text)\" is not a duration: write a number and a unit, such as 300ms, 1.5s or"
                     + " 1m30s"
@@ -57,7 +57,7 @@ public enum SpanText {
     /// A whole number of the largest unit that allows one, as cluster files write it: `90s`, `2m`.
     package static func whole(_ duration: Duration) -> String {
         let nanoseconds = Int64(duration.attoseconds / 1_000_000_000)
-        let unit = Measure.spans.units.last { nanoseconds != 0 && nanoseconds % $0.1 == 0 }
+        let unit = QuantityParser.spans.units.last { nanoseconds != 0 && nanoseconds % $0.1 == 0 }
         return unit.map { "\(nanoseconds / $0.1)\($0.0)" } ?? "0s"
     }
 

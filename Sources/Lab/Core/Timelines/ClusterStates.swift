@@ -40,7 +40,7 @@ package struct ClusterStates: Sendable {
     /// Ascending, and without gaps from the earliest time to the latest.
     let all: [State]
 
-    init(of history: History, _ timeline: RunTimeline, faults: [FaultRecord]) {
+    init(of history: History, _ timeline: ClusterTimeline, faults: [FaultRecord]) {
         let downtime = PlannedDowntime(in: history, timeline, faults: faults)
         var coming = faults.filter { !$0.actsOnProcesses }.sorted { $0.onset < $1.onset }[...]
         var changes = Set(timeline.voters.map(\.time) + [.min])
@@ -74,7 +74,7 @@ package struct ClusterStates: Sendable {
 
     private static func state(
         during time: Range<Int64>,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         _ downtime: PlannedDowntime,
         faults: [FaultRecord]
     ) -> State {

@@ -13,7 +13,7 @@ package struct MajorityTime: Sendable {
 
     init(
         _ states: ClusterStates,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         restores requested: [Range<Int64>],
         until end: Int64
     ) {
@@ -44,7 +44,7 @@ package struct MajorityTime: Sendable {
 extension History {
     /// Whether the events up to a time show that the steps leave no quorum then.
     package func lacksQuorum(at time: Int64) -> Bool {
-        ClusterStates(of: self, RunTimeline(of: self, until: time + 1), faults: self.faults)
+        ClusterStates(of: self, ClusterTimeline(of: self, until: time + 1), faults: self.faults)
             .state(at: time).hasQuorum == false
     }
 }

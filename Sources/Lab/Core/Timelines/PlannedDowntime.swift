@@ -12,7 +12,7 @@ struct PlannedDowntime {
     /// Ascending, by member.
     private(set) var times: [String: [Range<Int64>]] = [:]
 
-    init(in history: History, _ timeline: RunTimeline, faults: [FaultRecord]) {
+    init(in history: History, _ timeline: ClusterTimeline, faults: [FaultRecord]) {
         let changes = Dictionary(
             grouping: history.events(of: MemberStateEvent.self),
             by: \.event.member

@@ -12,7 +12,7 @@ package struct StartLimit: Sendable {
     /// Those from the start of the load on, ascending.
     static func all(
         in history: History,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         faults: [FaultRecord]
     ) -> [StartLimit] {
         let load = timeline.start(of: .load) ?? .min

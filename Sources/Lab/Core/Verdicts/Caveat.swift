@@ -46,10 +46,10 @@ package struct Caveat: Sendable, Hashable, Codable {
     package let sentence: String
 }
 
-extension Judgement {
+extension RunEvaluation {
     package var caveats: [Caveat] {
-        let history = self.course.history
-        let idle = self.course.faults.first { $0.outcome == .effective && $0.isUnverified }
+        let history = self.analysis.history
+        let idle = self.analysis.faults.first { $0.outcome == .effective && $0.isUnverified }
         let lacksTransactions = history[.promisedIsolation] != nil && !self.model.hasTransactions
         return [
             idle.map {
@@ -80,7 +80,7 @@ extension Judgement {
 
     /// Nil unless the delays of the members' starts are long enough to distort the figures.
     package var delayedStart: Caveat? {
-        let length = self.course.startDelays.length
+        let length = self.analysis.startDelays.length
         guard length > LabDelay.lengthMax else { return nil }
         return Caveat(
             kind: .delayedStart,
@@ -91,7 +91,7 @@ extension Judgement {
     }
 
     private var shortenedSteps: Caveat? {
-        let all = ShortenedStep.all(in: self.course)
+        let all = ShortenedStep.all(in: self.analysis)
         guard let longest = all.max(by: { $0.lostTime < $1.lostTime }) else { return nil }
         let others =
             all.count > 1
@@ -113,7 +113,7 @@ extension Judgement {
     /// Names each difference from the real fault once, with the first fault that had it; nil if there is none.
     private func sentences(on gaps: (FaultRecord) -> [ProbeResult]) -> String? {
         var named: Set<String> = []
-        let sentences = self.course.faults.compactMap { fault -> String? in
+        let sentences = self.analysis.faults.compactMap { fault -> String? in
             let details = gaps(fault).map(\.detail).filter { named.insert($0).inserted }
             guard !details.isEmpty else { return nil }
             return "In \(fault.title), \(details.joined(separator: ", and ").escapingControls)."
@@ -123,7 +123,7 @@ extension Judgement {
 
     /// No answer at all can prove a violation, so such a checker takes an unknown outcome for a known one.
     private var suspectChecker: Caveat? {
-        let properties = self.course.history.events(of: PropertyEvent.self).map(\.event)
+        let properties = self.analysis.history.events(of: PropertyEvent.self).map(\.event)
         return properties.first(where: \.needsNoAnswer).map {
             Caveat(
                 kind: .suspectChecker,
@@ -136,12 +136,12 @@ extension Judgement {
 
     /// The parts of the schedule that did not happen as planned.
     private var omissions: String? {
-        let skipped = self.course.history.events(of: NoteEvent.self).count {
+        let skipped = self.analysis.history.events(of: NoteEvent.self).count {
             $0.event.skipped != nil
         }
-        let unsupported = self.course.history.events(of: UnsupportedEvent.self).count
-        let missed = self.course.faults.count(where: \.missedItsPoint)
-        let late = self.course.faults.count(where: \.missedItsCondition)
+        let unsupported = self.analysis.history.events(of: UnsupportedEvent.self).count
+        let missed = self.analysis.faults.count(where: \.missedItsPoint)
+        let late = self.analysis.faults.count(where: \.missedItsCondition)
         let parts = [
             skipped > 0 ? "skipped \(Figures.quantity(skipped, "optional fault"))" : nil,
             unsupported > 0 ? "left out \(Figures.quantity(unsupported, "step"))" : nil,

@@ -7,7 +7,7 @@ extension CheckerResults {
         of history: History,
         held expectations: Expectations,
         leases: LeaseOptions,
-        effort: Judgement.Effort
+        effort: RunEvaluation.Effort
     ) {
         self.init(
             of: history,
@@ -51,7 +51,7 @@ extension CheckerResults {
 }
 
 extension SweepOptions {
-    init(_ expectations: Expectations, _ effort: Judgement.Effort) {
+    init(_ expectations: Expectations, _ effort: RunEvaluation.Effort) {
         self.init()
         self.serializableReadsAreLinearizable = !expectations.serializableReadsMayBeStale
         guard effort == .brief else { return }

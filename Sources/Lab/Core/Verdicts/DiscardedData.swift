@@ -10,13 +10,13 @@ struct DiscardedData {
     private let history: History
     private let clause: String
 
-    init?(in course: RunCourse) {
-        let all = course.faults.flatMap(\.probes).compactMap { probe in
+    init?(in analysis: RunAnalysis) {
+        let all = analysis.faults.flatMap(\.probes).compactMap { probe in
             probe.discardedAt.map { (time: $0, member: probe.name) }
         }
         guard let first = all.min(by: { $0.time < $1.time }) else { return nil }
         self.time = first.time
-        self.history = course.history
+        self.history = analysis.history
         self.clause = "The lab deleted data of \(first.member) to recover it from the damage"
     }
 

@@ -24,11 +24,11 @@ package struct FaultCoverage: Sendable {
     /// The kinds that suit this kind of cluster, and never took effect.
     package let unused: [FaultKind]
 
-    package init(of course: RunCourse) {
-        let timeline = course.timeline
+    package init(of analysis: RunAnalysis) {
+        let timeline = analysis.timeline
         let members = timeline.members.map(\.name)
-        let faults = course.faults.filter { $0.tookEffect && $0.effectiveStart != nil }
-        let hasRoles = !course.history.storeLacks(StoreFeature.leader.rawValue)
+        let faults = analysis.faults.filter { $0.tookEffect && $0.effectiveStart != nil }
+        let hasRoles = !analysis.history.storeLacks(StoreFeature.leader.rawValue)
         var rows: [String: Row] = [:]
         for fault in faults {
             let verb = fault.fault.kind.rawValue
@@ -47,7 +47,7 @@ package struct FaultCoverage: Sendable {
         self.roles = hasRoles ? reported : [.member]
         let used = Set(faults.map(\.fault.kind))
         self.unused = FaultKind.allCases.filter {
-            !used.contains($0) && Self.applies($0, to: course.history)
+            !used.contains($0) && Self.applies($0, to: analysis.history)
         }
     }
 
@@ -64,7 +64,7 @@ package struct FaultCoverage: Sendable {
     private static func role(
         of member: String,
         under fault: FaultRecord,
-        in timeline: RunTimeline
+        in timeline: ClusterTimeline
     ) -> Role? {
         let time = fault.requestedStart
         guard timeline.isPresent(member, at: time) else { return nil }

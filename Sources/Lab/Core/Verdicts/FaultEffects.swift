@@ -14,11 +14,11 @@ struct FaultEffects {
     /// The number of optional steps that could not apply.
     private let skipped: Int
 
-    init(of course: RunCourse) {
-        let notes = course.history.events(of: NoteEvent.self)
-        self.records = course.faults.filter { !$0.wasLeftOut }
+    init(of analysis: RunAnalysis) {
+        let notes = analysis.history.events(of: NoteEvent.self)
+        self.records = analysis.faults.filter { !$0.wasLeftOut }
         self.skipped =
-            notes.count { $0.event.skipped != nil } + course.faults.count(where: \.wasLeftOut)
+            notes.count { $0.event.skipped != nil } + analysis.faults.count(where: \.wasLeftOut)
     }
 
     /// A reason for doubt if over three quarters of the steps were skipped, or no fault was seen to act.

@@ -5,7 +5,7 @@ import LabEvents
 import TerminalText
 import Timelines
 
-extension Judgement {
+extension RunEvaluation {
     /// The likely causes of a verdict other than Holds.
     var likelyCauses: [String] {
         [
@@ -17,12 +17,12 @@ extension Judgement {
 
     /// The step that an Inconclusive verdict names first.
     var firstFailedStep: FaultRecord? {
-        self.course.faults.first { $0.outcome != .effective }
+        self.analysis.faults.first { $0.outcome != .effective }
     }
 
     /// The time by which the data was first seen to be lost or wrong; nil if it never was.
     private var wrongDataTime: Int64? {
-        let operations = self.course.history.operations
+        let operations = self.analysis.history.operations
         let otherKinds: [Violation.Kind] = [
             .memberCrash, .memberList, .twoLeaders, .exclusive, .exitStatus,
         ]
@@ -37,9 +37,9 @@ extension Judgement {
     }
 
     private var forcedDeletion: [String] {
-        guard !self.course.history.hasEtcdAPI, let time = self.wrongDataTime
+        guard !self.analysis.history.hasEtcdAPI, let time = self.wrongDataTime
         else { return [] }
-        let forced = self.course.faults.filter {
+        let forced = self.analysis.faults.filter {
             $0.fault.isForced && $0.fault.has(.discardsData) && $0.requestedStart <= time
         }
         guard let first = forced.first else { return [] }
@@ -53,7 +53,7 @@ extension Judgement {
     /// A member can mistake the error for an answer, such as that a file is absent, and show it much later.
     private var interruptedCalls: [String] {
         guard self.status == .violated else { return [] }
-        let events = self.course.history.events(of: InterruptedCallEvent.self)
+        let events = self.analysis.history.events(of: InterruptedCallEvent.self)
         let members = Set(events.map(\.event.member)).sorted()
         guard !members.isEmpty else { return [] }
         return [
@@ -87,18 +87,18 @@ extension Judgement {
     }
 
     private var missingSyncs: [String] {
-        let needsSyncs = self.course.faults.contains {
+        let needsSyncs = self.analysis.faults.contains {
             $0.fault.has(.cutsPower)
                 || $0.fault.requirements.contains(.syncCalls) && $0.outcome == .ineffective
         }
-        guard needsSyncs, self.course.setup.skipsSyncs else { return [] }
+        guard needsSyncs, self.analysis.setup.skipsSyncs else { return [] }
         return [
             "Cause: with unsafe-no-fsync the members never sync, so a power loss loses writes, and faults on syncs have no effect."
         ]
     }
 
     private var containerKills: [String] {
-        let kill = self.course.history.events(of: ContainerEvent.self).last {
+        let kill = self.analysis.history.events(of: ContainerEvent.self).last {
             $0.event.cause != nil
         }?.event
         guard let kill, let cause = kill.cause else { return [] }
@@ -116,9 +116,9 @@ extension Judgement {
 
     /// The first request that the store refused for lack of space, unless a fault kept the quota full.
     package var firstSpaceRefusal: Int64? {
-        let history = self.course.history
+        let history = self.analysis.history
         guard self.hasError(.noSpace) else { return nil }
-        let fills = self.course.faults.filter { $0.fault.has(.fillsQuota) }
+        let fills = self.analysis.faults.filter { $0.fault.has(.fillsQuota) }
         return history.operations.first { operation in
             history.errorKind(of: operation) == .noSpace
                 && !fills.contains {
@@ -129,7 +129,7 @@ extension Judgement {
     }
 
     private var spaceAlarm: [String] {
-        let faults = self.course.faults
+        let faults = self.analysis.faults
         let fills = faults.filter { $0.fault.has(.fillsQuota) }
         let refusal = self.firstSpaceRefusal
         guard refusal != nil || fills.isEmpty && self.hasError(.noSpace) else {
@@ -149,13 +149,13 @@ extension Judgement {
     }
 
     private var symptoms: [String] {
-        let symptoms = self.course.history.events(of: SymptomEvent.self).map(\.event)
+        let symptoms = self.analysis.history.events(of: SymptomEvent.self).map(\.event)
         var causes: [String] = []
         let witnesses =
             symptoms.filter { $0.kind == .expiredCertificate }.map(\.member)
             + (self.hasError(.expiredCertificate) ? ["the clients"] : [])
         // With expire-cert the lab issues all certificates, so only a wrong clock can expire another.
-        let faults = self.course.faults.map(\.fault)
+        let faults = self.analysis.faults.map(\.fault)
         let isPlanned =
             faults.contains { $0.has(.expiresCertificates) }
             && faults.allSatisfy { !$0.has(.shiftsClocks) }
@@ -169,7 +169,7 @@ extension Judgement {
             // Each fault may put the member behind once.
             guard
                 symptom.count > 1
-                    + self.course.faults.count(where: { $0.hit.contains(symptom.member) })
+                    + self.analysis.faults.count(where: { $0.hit.contains(symptom.member) })
             else { continue }
             causes.append(
                 "Possible cause: \(symptom.member) installed \(Figures.quantity(symptom.count, "snapshot")),"
@@ -192,7 +192,7 @@ extension Judgement {
     }
 
     private var ownPrograms: [String] {
-        guard self.status == .inconclusive, !self.course.isUnfinished else { return [] }
+        guard self.status == .inconclusive, !self.analysis.isUnfinished else { return [] }
         return switch self.undecided.first?.reason {
         case .generator:
             [
@@ -208,7 +208,7 @@ extension Judgement {
 
     private var busyMachine: [String] {
         let hasMissedStep =
-            self.course.faults.contains(where: \.missedItsPoint)
+            self.analysis.faults.contains(where: \.missedItsPoint)
             || self.undecided.first?.reason == .faultNotInjected
         // A delay explains no line that a program has not printed.
         let isOfProgram =
@@ -216,7 +216,7 @@ extension Judgement {
             && self.results.allSatisfy {
                 $0.status != .inconclusive || [.exclusive, .exitStatus].contains($0.name)
             }
-        guard self.status == .inconclusive, !isOfProgram, let delay = self.course.delay,
+        guard self.status == .inconclusive, !isOfProgram, let delay = self.analysis.delay,
             !delay.isOfGenerator, self.ownPrograms.isEmpty,
             delay.length >= 100_000_000, delay.isLong || !hasMissedStep
         else { return [] }
@@ -233,6 +233,6 @@ extension Judgement {
     }
 
     private func hasError(_ kind: ErrorKind) -> Bool {
-        self.course.history.errorKinds.contains(kind)
+        self.analysis.history.errorKinds.contains(kind)
     }
 }

@@ -7,7 +7,7 @@ import Timelines
 /// Looks for violations in a history that is still growing.
 ///
 /// Open operations count as having an unknown outcome, so a violation in a prefix of a history is one
-/// in the whole. It never says that all is well; the judgement at the end does.
+/// in the whole. It never says that all is well; the evaluation at the end does.
 package struct OnlineCheck: Sendable {
     private let expectations: Expectations
     private var sweep: OnlineSweep
@@ -58,7 +58,7 @@ package struct OnlineCheck: Sendable {
     }
 
     /// Whether it has watches, leases or permissions, which `checkOrder` leaves out.
-    package func needsJudgement(_ history: History) -> Bool {
+    package func needsEvaluation(_ history: History) -> Bool {
         self.expectations.watch && !history.watches.isEmpty
             || self.expectations.lease && !history.leaseCalls.isEmpty
             || self.expectations.users && history.hasUsers
@@ -68,6 +68,6 @@ package struct OnlineCheck: Sendable {
     ///
     /// Beside other clients, `checkOrder` finds some violations only every few thousand operations.
     package func judge(_ history: History) -> CheckOutcome {
-        Judgement(of: history, held: self.expectations, effort: .brief).outcome
+        RunEvaluation(of: history, held: self.expectations, effort: .brief).outcome
     }
 }

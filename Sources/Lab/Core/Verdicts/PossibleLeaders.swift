@@ -13,7 +13,7 @@ struct PossibleLeaders {
     init(of history: History) {
         // A leader without a quorum steps down within two election timeouts.
         let stepDown = 2 * (RecordedSetup(of: history).electionTimeout ?? 1_000_000_000)
-        let spans = RunTimeline(of: history, until: History.times.upperBound).leaders.filter {
+        let spans = ClusterTimeline(of: history, until: History.times.upperBound).leaders.filter {
             !$0.member.isEmpty
         }
         let byTerm = Dictionary(

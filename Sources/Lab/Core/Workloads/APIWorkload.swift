@@ -45,7 +45,7 @@ public struct APIWorkload: Workload {
     }
 
     private struct Client: Sendable {
-        var drawing: ClientDrawing
+        var generator: ClientGenerator
         var open: Transaction?
         /// The revision of its last list, if its watch is to start there.
         var listed: Int64?
@@ -82,8 +82,8 @@ public struct APIWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
-            .enumerated().map { Client(drawing: $1, needsWatch: $0 < Self.watchersMax) }
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
+            .enumerated().map { Client(generator: $1, needsWatch: $0 < Self.watchersMax) }
         self.known = KnownKeys(count: options.keys + Self.onceMax) {
             Array(($0 < options.keys ? "object-\($0)" : "once-\($0 - options.keys)").utf8)
         }
@@ -100,7 +100,7 @@ public struct APIWorkload: Workload {
         }
         var action =
             self.clients[client].needsWatch
-            ? .list : self.actions.draw(&self.clients[client].drawing.random)
+            ? .list : self.actions.draw(&self.clients[client].generator.random)
         if let match = action.match {
             return self.read(action, match: match, client: client, symbols: &symbols)
         }
@@ -112,7 +112,7 @@ public struct APIWorkload: Workload {
         let number =
             action == .createOnce
             ? self.keys + self.onceCount
-            : self.clients[client].drawing.random.below(
+            : self.clients[client].generator.random.below(
                 self.keys + (action == .get ? self.onceCount : 0)
             )
         if action == .createOnce { self.onceCount += 1 }
@@ -128,7 +128,7 @@ public struct APIWorkload: Workload {
                 ? .delete(key: key, rangeEnd: nil, wantsPrevious: false)
                 : .put(
                     key: key,
-                    value: self.clients[client].drawing.value(symbols: &symbols),
+                    value: self.clients[client].generator.value(symbols: &symbols),
                     lease: 0,
                     wantsPrevious: false
                 )
@@ -154,7 +154,7 @@ public struct APIWorkload: Workload {
         let all = KeyRange.everything(symbols: &symbols)
         var range = RangeStep(key: all.key, rangeEnd: all.end)
         if [.getAny, .getNotOlder].contains(action) {
-            let number = self.clients[client].drawing.random.below(self.keys)
+            let number = self.clients[client].generator.random.below(self.keys)
             range = RangeStep(key: self.known.symbol(of: number, symbols: &symbols))
         }
         var operation = WorkloadOperation(
@@ -167,7 +167,7 @@ public struct APIWorkload: Workload {
         operation.apiRead = APIRead(
             match: match,
             pageSize: [.listPaged, .listContinue].contains(action) ? self.pageSize : nil,
-            seed: self.clients[client].drawing.random.next()
+            seed: self.clients[client].generator.random.next()
         )
         return operation
     }

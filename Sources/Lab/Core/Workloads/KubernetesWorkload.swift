@@ -40,7 +40,7 @@ public struct KubernetesWorkload: Workload {
     }
 
     private struct Client: Sendable {
-        var drawing: ClientDrawing
+        var generator: ClientGenerator
         var position = Position.idle
         var open: Transaction?
     }
@@ -56,8 +56,8 @@ public struct KubernetesWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
-            .map { Client(drawing: $0) }
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
+            .map { Client(generator: $0) }
         self.known = KnownKeys(count: options.keys) { Self.prefix + Array("pod-\($0)".utf8) }
     }
 
@@ -86,8 +86,8 @@ public struct KubernetesWorkload: Workload {
     }
 
     private mutating func action(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
-        var action = self.actions.draw(&self.clients[client].drawing.random)
-        let key = self.clients[client].drawing.random.below(self.options.keys)
+        var action = self.actions.draw(&self.clients[client].generator.random)
+        let key = self.clients[client].generator.random.below(self.options.keys)
         // kube-apiserver deletes only an object that it has read.
         if action == .delete, self.known[key] == nil { action = .get }
         let symbol = self.known.symbol(of: key, symbols: &symbols)
@@ -110,7 +110,7 @@ public struct KubernetesWorkload: Workload {
                 ? Step.delete(key: symbol, rangeEnd: nil, wantsPrevious: false)
                 : Step.put(
                     key: symbol,
-                    value: self.clients[client].drawing.value(symbols: &symbols),
+                    value: self.clients[client].generator.value(symbols: &symbols),
                     lease: 0,
                     wantsPrevious: false
                 )

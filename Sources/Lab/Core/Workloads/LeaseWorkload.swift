@@ -52,7 +52,7 @@ public struct LeaseWorkload: Workload {
     }
 
     private struct Client: Sendable {
-        var drawing: ClientDrawing
+        var generator: ClientGenerator
         var granted: Int64 = 0
         var open = Open.other
     }
@@ -76,17 +76,18 @@ public struct LeaseWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
-            .map { Client(drawing: $0) }
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
+            .map { Client(generator: $0) }
         self.slots = Array(repeating: WatchSlots(count: 1), count: clients)
     }
 
     public mutating func next(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
         if !self.slots[client].isOpen(0) { return self.follow(client: client, symbols: &symbols) }
-        if let broken = self.slots[client].broken, self.clients[client].drawing.random.chance(0.5) {
+        if let broken = self.slots[client].broken, self.clients[client].generator.random.chance(0.5)
+        {
             return WorkloadOperation("resume", .watch(self.slots[client].resume(broken)))
         }
-        let action = self.actions.draw(&self.clients[client].drawing.random)
+        let action = self.actions.draw(&self.clients[client].generator.random)
         let request = self.request(action, client: client, symbols: &symbols)
         return WorkloadOperation(action.rawValue, request)
     }
@@ -124,7 +125,7 @@ public struct LeaseWorkload: Workload {
             key: range.key,
             rangeEnd: range.end,
             startRevision: 0,
-            wantsPrevious: self.clients[client].drawing.random.chance(0.5),
+            wantsPrevious: self.clients[client].generator.random.chance(0.5),
             wantsProgress: true
         )
         return WorkloadOperation("follow", .watch(self.slots[client].open(request)))
@@ -142,7 +143,7 @@ public struct LeaseWorkload: Workload {
             let range = KeyRange.words(symbols: &symbols)
             return self.read(RangeStep(key: range.key, rangeEnd: range.end))
         case .detach:
-            let value = self.clients[client].drawing.value(symbols: &symbols)
+            let value = self.clients[client].generator.value(symbols: &symbols)
             let key = self.sharedKey(client, &symbols)
             return self.write(.put(key: key, value: value, lease: 0, wantsPrevious: false))
         case .attach, .keepAlive, .revoke, .timeToLive, .read: break
@@ -159,11 +160,11 @@ public struct LeaseWorkload: Workload {
             return .lease(LeaseRequest(.revoke, id: lease))
         case .timeToLive: return .lease(LeaseRequest(.timeToLive, id: lease, wantsKeys: true))
         case .attach:
-            let isShared = self.clients[client].drawing.random.chance(0.15)
+            let isShared = self.clients[client].generator.random.chance(0.15)
             let key =
                 isShared
                 ? self.sharedKey(client, &symbols) : self.ownKey(of: lease, client, &symbols)
-            let value = self.clients[client].drawing.value(symbols: &symbols)
+            let value = self.clients[client].generator.value(symbols: &symbols)
             return self.write(.put(key: key, value: value, lease: lease, wantsPrevious: false))
         default:
             return self.read(RangeStep(key: self.ownKey(of: lease, client, &symbols)))
@@ -172,13 +173,13 @@ public struct LeaseWorkload: Workload {
 
     /// A lease for an action: one that may live, and now and then one that ended.
     private mutating func pick(_ action: Action, client: Int) -> Int64? {
-        let random = self.clients[client].drawing.random.below(1_000)
+        let random = self.clients[client].generator.random.below(1_000)
         if !self.dead.isEmpty, random < 120 { return self.dead[random % self.dead.count] }
         // Those that were left die by themselves.
         let isKeeping = action == .keepAlive
         let candidates = isKeeping ? self.living.filter { !$0.isLeft } : self.living
         guard !candidates.isEmpty else { return nil }
-        let index = self.clients[client].drawing.random.below(candidates.count)
+        let index = self.clients[client].generator.random.below(candidates.count)
         if isKeeping, random > 850 {
             // The last keep-alive: from here on it is left.
             for place in self.living.indices where self.living[place].id == candidates[index].id {
@@ -191,8 +192,8 @@ public struct LeaseWorkload: Workload {
     private mutating func grant(client: Int) -> WorkloadOperation.Request {
         self.clients[client].granted += 1
         let id = Int64(client + 1) * 1_000_000 + self.clients[client].granted
-        let ttl = Int64(self.options.ttl + self.clients[client].drawing.random.below(3))
-        let isLeft = self.clients[client].drawing.random.chance(0.3)
+        let ttl = Int64(self.options.ttl + self.clients[client].generator.random.below(3))
+        let isLeft = self.clients[client].generator.random.chance(0.3)
         self.clients[client].open = .grant(Lease(id: id, isLeft: isLeft))
         return .lease(LeaseRequest(.grant, id: id, ttl: ttl))
     }
@@ -213,12 +214,12 @@ public struct LeaseWorkload: Workload {
         _ client: Int,
         _ symbols: inout SymbolTable
     ) -> Symbol {
-        let number = self.clients[client].drawing.random.below(Self.keysOfLease)
+        let number = self.clients[client].generator.random.below(Self.keysOfLease)
         return symbols.intern("\(Self.prefix)\(lease)/\(number)")
     }
 
     private mutating func sharedKey(_ client: Int, _ symbols: inout SymbolTable) -> Symbol {
-        let number = self.clients[client].drawing.random.below(Self.sharedKeys)
+        let number = self.clients[client].generator.random.below(Self.sharedKeys)
         return symbols.intern("\(Self.prefix)shared/\(number)")
     }
 }

@@ -60,7 +60,7 @@ public struct LockWorkload: Workload {
 
     private let options: WorkloadOptions
     private let actions: ActionTable<Action>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     private var sessions: [Session]
 
     public init(_ options: WorkloadOptions, clients: Int, seed: UInt64) {
@@ -68,7 +68,7 @@ public struct LockWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
         // Each client numbers its leases from its own multiple of a billion.
         self.sessions = (0..<clients).map { Session(lease: Int64($0 + 1) * 1_000_000_000) }
     }

@@ -35,7 +35,7 @@ public struct RegisterWorkload: Workload {
     private static let prefix = "r/"
     private let options: WorkloadOptions
     private let actions: ActionTable<Action>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     private var known: KnownKeys
     private var open: [Transaction?]
 
@@ -44,7 +44,7 @@ public struct RegisterWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
         self.known = KnownKeys(count: max(2, options.keys)) { Array("\(Self.prefix)\($0)".utf8) }
         self.open = Array(repeating: nil, count: clients)
     }

@@ -48,7 +48,7 @@ public struct TransactionsWorkload: Workload {
 
     private let options: WorkloadOptions
     private let actions: ActionTable<Action>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     private var known: KnownKeys
     private var open: [WorkloadOperation.Request?]
     /// The highest revision in any response.
@@ -65,7 +65,7 @@ public struct TransactionsWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
         self.known = KnownKeys(count: options.keys) { Array("\(Self.prefix)\($0)".utf8) }
         self.open = Array(repeating: nil, count: clients)
     }

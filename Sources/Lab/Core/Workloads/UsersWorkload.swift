@@ -38,7 +38,7 @@ public struct UsersWorkload: Workload {
 
     private let options: WorkloadOptions
     private let actions: ActionTable<Action>
-    private var drawings: [ClientDrawing]
+    private var generators: [ClientGenerator]
     private var roles = RoleLives()
 
     public init(_ options: WorkloadOptions, clients: Int, seed: UInt64) {
@@ -46,23 +46,23 @@ public struct UsersWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.drawings = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.generators = ClientGenerator.all(clients: clients, options: options, seed: seed)
     }
 
     public mutating func next(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
-        var drawing = self.drawings[client]
-        defer { self.drawings[client] = drawing }
-        var action = self.actions.draw(&drawing.random)
-        let user = Self.users[drawing.random.below(Self.users.count)]
+        var generator = self.generators[client]
+        defer { self.generators[client] = generator }
+        var action = self.actions.draw(&generator.random)
+        let user = Self.users[generator.random.below(Self.users.count)]
         if action == .change {
-            let range = Self.range(&drawing.random, &symbols)
-            if let change = self.roles.next(by: client, offering: user, range, &drawing.random) {
+            let range = Self.range(&generator.random, &symbols)
+            if let change = self.roles.next(by: client, offering: user, range, &generator.random) {
                 return WorkloadOperation(action.rawValue, .access(change))
             }
             action = .read
         }
         let isSerializable = self.options.reads == .serializable && [.read, .list].contains(action)
-        let transaction = self.transaction(action, &drawing, &symbols)
+        let transaction = self.transaction(action, &generator, &symbols)
         return WorkloadOperation(
             action.rawValue,
             .transaction(transaction, isSerializable: isSerializable),
@@ -76,17 +76,17 @@ public struct UsersWorkload: Workload {
 
     private func transaction(
         _ action: Action,
-        _ drawing: inout ClientDrawing,
+        _ generator: inout ClientGenerator,
         _ symbols: inout SymbolTable
     ) -> Transaction {
         func key() -> Symbol {
-            let number = drawing.random.below(self.options.keys)
+            let number = generator.random.below(self.options.keys)
             return symbols.intern("\(Self.borders[number % (Self.borders.count - 1)])/\(number)")
         }
         func put(wantsPrevious: Bool = false) -> Step {
             .put(
                 key: key(),
-                value: drawing.value(symbols: &symbols),
+                value: generator.value(symbols: &symbols),
                 lease: 0,
                 wantsPrevious: wantsPrevious
             )
@@ -94,7 +94,7 @@ public struct UsersWorkload: Workload {
         switch action {
         case .read, .change: return Transaction(success: [.range(RangeStep(key: key()))])
         case .list:
-            let range = Self.range(&drawing.random, &symbols)
+            let range = Self.range(&generator.random, &symbols)
             return Transaction(success: [.range(RangeStep(key: range.key, rangeEnd: range.end))])
         case .write, .swap: return Transaction(success: [put(wantsPrevious: action == .swap)])
         case .delete:

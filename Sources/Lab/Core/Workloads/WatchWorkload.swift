@@ -38,7 +38,7 @@ public struct WatchWorkload: Workload {
     private static let prefix = Array("w/".utf8)
     private let options: WorkloadOptions
     private let actions: ActionTable<Action>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     private var slots: [WatchSlots]
     /// The newest revision that any answer showed.
     private var newest: Int64 = 1
@@ -48,7 +48,7 @@ public struct WatchWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
         self.slots = Array(repeating: WatchSlots(count: options.watchers), count: clients)
     }
 

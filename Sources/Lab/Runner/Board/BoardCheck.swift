@@ -24,9 +24,9 @@ actor BoardCheck {
         self.supervisor = supervisor
     }
 
-    /// Checks until the task is cancelled and then once more, and tells the session's `RunBoard` the results.
+    /// Checks until the task is cancelled and then once more, and tells the session's `LiveRunState` the results.
     func run() async {
-        let board = self.session.board
+        let liveState = self.session.liveState
         var sweeper = RunSweeper(
             path: self.session.directory.history,
             held: self.session.experiment.held,
@@ -37,23 +37,23 @@ actor BoardCheck {
         do {
             let violation = try await sweeper.run { time, doubt in
                 if await self.confirm() {
-                    board.checked(until: time, doubt: doubt?.sentence)
+                    liveState.checked(until: time, doubt: doubt?.sentence)
                 }
             }
-            if let violation { return board.violated(violation) }
+            if let violation { return liveState.violated(violation) }
             self.hasLoadEnded = true
             // The cancellation must not end the requests to the supervisor.
             let (last, doubt) = try await Task { [sweeper] in
                 var sweeper = sweeper
                 return (try await sweeper.finish(), sweeper.doubt)
             }.value
-            last.map(board.violated)
-            if board.snapshot.checkProblem == nil {
-                board.checked(until: self.confirmedUntil, doubt: doubt?.sentence)
+            last.map(liveState.violated)
+            if liveState.snapshot.checkProblem == nil {
+                liveState.checked(until: self.confirmedUntil, doubt: doubt?.sentence)
             }
         } catch {
-            board.stopChecking("\(error)")
-            board.stopLoad()
+            liveState.stopChecking("\(error)")
+            liveState.stopLoad()
         }
     }
 
@@ -68,8 +68,9 @@ actor BoardCheck {
     private func confirmed(_ history: History) async -> History? {
         // Asked afterwards, the supervisor knows every restore that may have affected this history.
         if await self.confirm() { return history }
-        let board = self.session.board.snapshot
-        guard self.hasLoadEnded, board.checkProblem == nil, self.allowsCheck(board.faults) else {
+        let liveState = self.session.liveState.snapshot
+        guard self.hasLoadEnded, liveState.checkProblem == nil, self.allowsCheck(liveState.faults)
+        else {
             return nil
         }
         // Its events arrive in order, so every restore before the last of them is known too.
@@ -85,8 +86,8 @@ actor BoardCheck {
             $0.isRestore && !self.failedEarlier.contains($0.id) && ($0.end ?? .max) > origin
         }
         guard isRestored else { return true }
-        self.session.board.stopChecking("a restore ended the workload; switch it on again")
-        self.session.board.stopLoad()
+        self.session.liveState.stopChecking("a restore ended the workload; switch it on again")
+        self.session.liveState.stopLoad()
         return false
     }
 
@@ -97,7 +98,7 @@ actor BoardCheck {
         else { return nil }
         // A new cluster of the same name has the same socket and ports, and none of the data.
         guard supervisor == self.supervisor else {
-            self.session.board.stopLoad()
+            self.session.liveState.stopLoad()
             return nil
         }
         return faults

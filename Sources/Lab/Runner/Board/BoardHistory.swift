@@ -35,7 +35,7 @@ actor BoardHistory {
 
     private func draw() async -> String {
         // The file is read afterwards, so that it has the witness.
-        let finding = self.session.board.snapshot.finding
+        let finding = self.session.liveState.snapshot.finding
         await self.readMore()
         let (history, now) = (self.tail.history, self.session.recorder.clock.now)
         let (json, due) = await Self.pace.paced {
@@ -52,13 +52,13 @@ actor BoardHistory {
 
     /// Nil unless a load is running.
     func writes() async -> BoardTile? {
-        guard self.session.board.snapshot.phase == .load else { return nil }
+        guard self.session.liveState.snapshot.phase == .load else { return nil }
         await self.readMore()
         return .writes(in: self.tail.history, now: self.session.recorder.clock.now)
     }
 
     func verdict(isRun: Bool) async -> BoardTile {
-        let run = self.session.board.snapshot
+        let run = self.session.liveState.snapshot
         await self.readMore()
         let expectations = isRun ? self.session.experiment.held : nil
         let tile = BoardTile.verdict(of: run, self.tail.history, heldTo: expectations)

@@ -58,13 +58,13 @@ struct BoardRecording: Sendable {
 
     /// Whether a load can still begin: none has, and no operation has changed the members or their data.
     var isFresh: Bool {
-        let run = self.session.board.snapshot
+        let run = self.session.liveState.snapshot
         return run.phase == .setup && !run.endsEarly && !run.faults.contains(where: \.isOperation)
     }
 
     func loadTarget() async throws -> any LoadTarget { try await self.supervision.loadTarget() }
 
-    /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
+    /// Runs and checks the load until `LiveRunState.stopLoad`, a violation, a restore or its time limit.
     func work(on target: any LoadTarget) async {
         let session = self.session
         let load = LoadGenerator(
@@ -81,7 +81,11 @@ struct BoardRecording: Sendable {
         )
         let checking = Task { await check.run() }
         let start = session.recorder.clock.now
-        await load.run(from: start, to: start + session.experiment.duration, board: session.board)
+        await load.run(
+            from: start,
+            to: start + session.experiment.duration,
+            liveState: session.liveState
+        )
         session.enter(.idle)
         await load.shutdown()
         checking.cancel()
@@ -94,7 +98,7 @@ struct BoardRecording: Sendable {
         self.supervision.end()
         self.session.recorder.finish()
         let directory = self.session.directory
-        guard self.session.board.snapshot.violation != nil else {
+        guard self.session.liveState.snapshot.violation != nil else {
             try? Files.remove(directory.path)
             return nil
         }

@@ -40,7 +40,7 @@ extension BoardTile {
     ///
     /// `expectations` are those of a run, whose verdict also depends on its faults and its time limits.
     package static func verdict(
-        of run: RunBoard.Snapshot,
+        of run: LiveRunState.Snapshot,
         _ history: History,
         heldTo expectations: Expectations?
     ) -> BoardTile {

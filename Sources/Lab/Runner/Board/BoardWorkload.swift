@@ -71,7 +71,7 @@ actor BoardWorkload {
     func stop() async {
         if self.state == .on {
             self.state = .stopping
-            self.recording.session.board.stopLoad()
+            self.recording.session.liveState.stopLoad()
         }
         await self.load?.value
     }

@@ -160,7 +160,7 @@ actor LiveBoard: BoardSource {
         let history = await self.history()
         var verdict = await history.verdict(isRun: self.commands.isRun)
         if case .user(let workload) = self.owner, await workload.hasViolations,
-            history.session.board.snapshot.violation == nil
+            history.session.liveState.snapshot.violation == nil
         {
             verdict = BoardTile(.violated, "Violated earlier", "tern board ends with its report")
         }
@@ -173,7 +173,7 @@ actor LiveBoard: BoardSource {
             fields.append(("workload", .string(await workload.state.rawValue)))
         case .run(let plan, _):
             fields.append(("run", .string(plan.experiment.name)))
-            fields.append(("phase", .string(history.session.board.snapshot.phase.rawValue)))
+            fields.append(("phase", .string(history.session.liveState.snapshot.phase.rawValue)))
         }
         if let status = try? await self.directory.client.status() {
             fields += status.boardFields(writes: await history.writes())
@@ -206,7 +206,7 @@ actor LiveBoard: BoardSource {
         guard case .run(_, let history) = self.owner else {
             return try await self.commands.run(words)
         }
-        let run = history.session.board
+        let run = history.session.liveState
         guard run.beginCommand() else {
             throw ControlError("a run accepts faults only during its load")
         }
@@ -251,7 +251,7 @@ actor LiveBoard: BoardSource {
             }
         case .run(let plan, let history):
             // These include the faults on a program's instances, and those that were given up.
-            let run = history.session.board.snapshot
+            let run = history.session.liveState.snapshot
             guard run.phase == .load, let start = run.loadStart else {
                 throw ControlError("a run can be saved only during its load")
             }

@@ -10,26 +10,26 @@ extension VerdictJSON {
 
     /// The elections, outages and failed requests of the whole run.
     static func figures(of report: RunReport) -> [(String, JSONText)] {
-        let (course, times) = (report.judgement.course, report.times)
+        let (analysis, times) = (report.evaluation.analysis, report.times)
         let json = TimesJSON(times: times)
         let elections: JSONText =
-            course.hasObservedLeader
+            analysis.hasObservedLeader
             ? json.elections(times.elections.filter { !$0.isSameTerm }) : .null
         let resolution = JSONText.object([
             ("elections", .integer(times.electionResolution.nanoseconds)),
-            ("writeOutages", .optional(course.writes.resolution)),
-            ("readOutages", .optional(course.reads.resolution)),
+            ("writeOutages", .optional(analysis.writes.resolution)),
+            ("readOutages", .optional(analysis.reads.resolution)),
         ])
         var fields: Fields = [
             ("elections", elections),
             ("leaderGaps", json.elections(times.elections.filter(\.isSameTerm))),
             ("serviceElections", json.serviceElections),
-            ("acknowledgedWrites", .integer(course.workloadWrites)),
+            ("acknowledgedWrites", .integer(analysis.workloadWrites)),
             ("writeOutages", json.outages(times.writes.outages)),
             ("readOutages", json.outages(times.reads.outages)),
-            ("failedRequests", Self.failures(course.failedRequests)),
+            ("failedRequests", Self.failures(analysis.failedRequests)),
             ("resolution", resolution),
-            ("exits", .array(course.exits.map(Self.exit))),
+            ("exits", .array(analysis.exits.map(Self.exit))),
         ]
         if let services = Self.limitedServices(of: report) { fields.append(("services", services)) }
         guard !times.knowsFaults else { return fields }
@@ -46,7 +46,7 @@ extension VerdictJSON {
         let times = report.times
         let json = TimesJSON(times: times)
         let held = Expectations.recorded(in: report.history)?.expectations ?? Expectations()
-        let services = held.limitedServices(in: report.judgement.course).compactMap { service in
+        let services = held.limitedServices(in: report.evaluation.analysis).compactMap { service in
             service.name.map { name in
                 let own =
                     service.leader.isFirst

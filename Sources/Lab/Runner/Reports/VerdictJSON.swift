@@ -22,15 +22,18 @@ enum VerdictJSON {
             ("exitCode", .integer(Int64(report.status.exitCode))),
             ("sentence", .string(report.sentence)),
             ("remarks", .strings(report.result.remarks.map(\.text))),
-            ("caveats", .array(report.judgement.caveats.map(Self.caveat))),
+            ("caveats", .array(report.evaluation.caveats.map(Self.caveat))),
             ("reproduce", .string(report.details.rerunCommand)),
             ("run", Self.run(report)),
             ("operations", Self.operations(report.counts)),
             ("latency", Self.latency(report.latency)),
             ("expectations", .array(report.result.checks.map(Self.expectation))),
             ("violations", .array(report.outcome.violations.map { Self.finding($0, report) })),
-            ("explanations", .array(report.judgement.explanations.map(Self.explanation))),
-            ("leaderOverlaps", .array(report.judgement.course.claims.overlaps.map(Self.overlap))),
+            ("explanations", .array(report.evaluation.explanations.map(Self.explanation))),
+            (
+                "leaderOverlaps",
+                .array(report.evaluation.analysis.claims.overlaps.map(Self.overlap))
+            ),
             ("undecided", .strings(report.doubts)),
             (
                 "undecidedReasons",
@@ -39,7 +42,7 @@ enum VerdictJSON {
             ("faults", .array(report.outages.map { Self.fault($0, report) })),
             (
                 "restores",
-                .array(report.judgement.restores.map { Self.restore($0, report.history) })
+                .array(report.evaluation.restores.map { Self.restore($0, report.history) })
             ),
             (
                 "roster",
@@ -55,7 +58,7 @@ enum VerdictJSON {
         let endpoint = EndpointWords(report: report).map { [("endpoint", $0.json)] } ?? []
         return JSONText.object(
             fields + Self.figures(of: report) + Self.program(report)
-                + Self.assessment(report.assessment) + endpoint
+                + Self.overview(report.overview) + endpoint
         ).indented()
     }
 
@@ -71,7 +74,7 @@ enum VerdictJSON {
         }
         let program = JSONText.object([
             ("command", .string(command)),
-            ("instances", .strings(report.judgement.course.program.instances)),
+            ("instances", .strings(report.evaluation.analysis.program.instances)),
             ("witness", .array(witness)),
             (
                 "longestTimeWithoutAction",
@@ -203,10 +206,10 @@ enum VerdictJSON {
         if hasFailures, outage.sharesFailures {
             fields.append(("sharesFailedRequests", .boolean(true)))
         }
-        fields += Self.event(report.assessment.events[outage.fault])
+        fields += Self.event(report.overview.events[outage.fault])
         fields += Self.takeover(
             after: report.faults[outage.fault],
-            in: report.judgement.course.program
+            in: report.evaluation.analysis.program
         )
         return .object(fields + times.qualifications(of: step))
     }

@@ -1,7 +1,7 @@
 package import Simulator
 import TerminalText
 
-/// The coverage of many runs as a table, in strokes per thousand seeds.
+/// The coverage of many runs as a table, in disruptions per thousand seeds.
 package struct CoverageText: Sendable {
     private let coverage: Coverage
     private let seeds: Int
@@ -38,14 +38,14 @@ package struct CoverageText: Sendable {
         let second = roles.map { _ in Self.heads.map { Self.padded($0.head, $0.width) }.joined() }
         var lines = [indent + first, indent + second.joined()]
         var group = ""
-        for stroke in Stroke.allCases {
-            if stroke.group != group { lines.append(stroke.heading) }
-            group = stroke.group
-            var line = stroke.name
+        for disruption in Disruption.allCases {
+            if disruption.group != group { lines.append(disruption.heading) }
+            group = disruption.group
+            var line = disruption.name
             line += String(repeating: " ", count: max(0, Self.nameWidth - line.count))
             for role in roles {
                 for (phase, _, width) in Self.heads {
-                    let cell = Coverage.Cell(stroke: stroke, role: role, phase: phase)
+                    let cell = Coverage.Cell(disruption: disruption, role: role, phase: phase)
                     line += Self.padded(self.text(cell), width)
                 }
             }
@@ -86,7 +86,9 @@ package struct CoverageText: Sendable {
         var lines = ["\(missing.count) of \(reachable.count) cells were never reached:"]
         for role in Coverage.Role.allCases {
             for phase in Coverage.Phase.allCases {
-                let names = missing.filter { $0.role == role && $0.phase == phase }.map(\.stroke)
+                let names = missing.filter { $0.role == role && $0.phase == phase }.map(
+                    \.disruption
+                )
                 guard !names.isEmpty else { continue }
                 let list = names.map(\.title).joined(separator: ", ")
                 lines.append(TextWrap.wrapped("  \(role.rawValue), \(phase.rawValue): \(list)"))
@@ -96,10 +98,10 @@ package struct CoverageText: Sendable {
     }
 }
 
-extension Stroke {
+extension Disruption {
     fileprivate var heading: String {
         switch self {
-        case .hazard: "unscheduled faults"
+        case .unscheduledFault: "unscheduled faults"
         case .fault: "scheduled faults"
         case .change: "membership changes"
         }
@@ -108,7 +110,7 @@ extension Stroke {
     /// The name with its sort.
     fileprivate var title: String {
         switch self {
-        case .hazard, .change: self.name
+        case .unscheduledFault, .change: self.name
         case .fault: "fault \(self.name)"
         }
     }

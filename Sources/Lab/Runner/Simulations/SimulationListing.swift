@@ -49,8 +49,8 @@ package struct SimulationListing: Codable, Hashable, Sendable {
         }
         self.coverage = Coverage.cells.filter(\.isReachable).map { cell in
             Cell(
-                group: cell.stroke.group,
-                stroke: cell.stroke.key,
+                group: cell.disruption.group,
+                stroke: cell.disruption.key,
                 role: cell.role.rawValue,
                 phase: cell.phase.rawValue,
                 count: summary.coverage[cell]

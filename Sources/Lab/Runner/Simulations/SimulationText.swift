@@ -16,16 +16,16 @@ package enum SimulationText {
     /// - Returns: A summary, with the reasons if the run is undecided. A violation comes first.
     package static func report(_ result: SimulationResult, arguments: [String] = []) -> String {
         guard let violation = result.violation else {
-            let doubts = result.judgement?.outcome.undecided.map(\.sentence) ?? []
+            let doubts = result.evaluation?.outcome.undecided.map(\.sentence) ?? []
             return self.text(self.summary(result) + doubts.map { "  \($0)" })
         }
-        let finding = result.judgement?.outcome.violations.first
+        let finding = result.evaluation?.outcome.violations.first
         var lines = ["Violated: \(finding?.sentence ?? violation.property.breach)"]
         let detail = finding?.detail ?? violation.sentence
         if !detail.isEmpty { lines.append("  \(detail)") }
-        if let judgement = result.judgement, let finding {
-            let words = VerdictText(history: result.history, checks: judgement.checks)
-            lines += words.witnesses(finding.witness) + judgement.result.furtherViolations
+        if let evaluation = result.evaluation, let finding {
+            let words = VerdictText(history: result.history, checks: evaluation.checks)
+            lines += words.witnesses(finding.witness) + evaluation.result.furtherViolations
         }
         var broken = violation.property.rawValue
         if let kind = finding?.name, kind != broken { broken += " (\(kind))" }

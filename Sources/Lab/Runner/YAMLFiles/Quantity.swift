@@ -6,14 +6,16 @@ package enum Quantity {
     package static let durationPattern = "([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+"
     package static let bytesPattern = "[0-9]+(\\.[0-9]+)?(B|kB|KB|MB|GB|KiB|MiB|GiB)"
 
-    private static let sizes = Measure([
+    private static let sizes = QuantityParser([
         ("B", 1), ("kB", 1_000), ("KB", 1_000), ("MB", 1_000_000), ("GB", 1_000_000_000),
         ("KiB", 1 << 10), ("MiB", 1 << 20), ("GiB", 1 << 30),
     ])
 
     /// The span of time that `text` spells, such as `500ms`, `2s` or `1m30s`; nil when it spells none.
     package static func duration(parsing text: String) -> Duration? {
-        guard Self.isWritten(text), let total = Measure.spans.total(of: text) else { return nil }
+        guard Self.isWritten(text), let total = QuantityParser.spans.total(of: text) else {
+            return nil
+        }
         // Half the 64-bit limit, so that two can be added; nobody waits for 146 years.
         guard total < Int128(4.6e18) else { return nil }
         return .nanoseconds(Int64(total))

@@ -19,7 +19,7 @@ struct Call {
         /// A client that takes a step of the setup, of which so many were left.
         case setup(Int, left: Int)
         case login(Int, user: String)
-        case chore(ChoreKind)
+        case adminOperation(AdminOperationKind)
         case canary(process: Int32)
         /// The read of everything at the end, through one member.
         case final

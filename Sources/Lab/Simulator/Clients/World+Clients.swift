@@ -326,7 +326,7 @@ extension World {
 
     private func succeeded(_ call: Call) {
         switch call.asker {
-        case .chore(let kind): self.choreDone(kind, call)
+        case .adminOperation(let kind): self.adminOperationDone(kind, call)
         case .required(let refusals): self.endRequired(call, error: nil, refusals: refusals)
         case .setup(let number, _), .login(let number, _): self.prepared(number, call, nil)
         case .client(let number) where self.history.operations[call.operation].kind == .access:
@@ -393,7 +393,8 @@ extension World {
         let isUnknown = rule.outcome == .unknown
         self.recordAttempt(call, response: nil)
         switch call.asker {
-        case .chore(let kind): self.choreFailed(kind, call, ending, isUnknown: isUnknown)
+        case .adminOperation(let kind):
+            self.adminOperationFailed(kind, call, ending, isUnknown: isUnknown)
         case .required(let refusals):
             self.endRequired(call, error: ending.message, refusals: refusals)
         case .setup(let number, _), .login(let number, _): self.prepared(number, call, ending)

@@ -2,8 +2,8 @@ import Faults
 
 /// The number of faults in many runs, by kind, role of the target and phase.
 ///
-/// A stroke counts in every phase that its victim is in, so the phases of one stroke may add up to
-/// more than it struck.
+/// A disruption counts in every phase that its victim is in, so its phases may add up to
+/// more than its own count.
 package struct Coverage: Hashable, Sendable {
     /// What the struck member was at that moment.
     package enum Role: String, CaseIterable, Sendable {
@@ -28,12 +28,12 @@ package struct Coverage: Hashable, Sendable {
     }
 
     package struct Cell: Hashable, Sendable {
-        package var stroke: Stroke
+        package var disruption: Disruption
         package var role: Role
         package var phase: Phase
 
-        package init(stroke: Stroke, role: Role, phase: Phase) {
-            self.stroke = stroke
+        package init(disruption: Disruption, role: Role, phase: Phase) {
+            self.disruption = disruption
             self.role = role
             self.phase = phase
         }
@@ -42,15 +42,15 @@ package struct Coverage: Hashable, Sendable {
             // Whoever stands for election makes an election of it.
             if self.role == .candidate, self.phase == .steady { return false }
             // Whoever has a vote cannot be given one.
-            if self.stroke == .change(.promote) { return self.role == .learner }
+            if self.disruption == .change(.promote) { return self.role == .learner }
             return true
         }
     }
 
     /// All places of the table, in the order in which they are counted.
-    package static let cells: [Cell] = Stroke.allCases.flatMap { stroke in
+    package static let cells: [Cell] = Disruption.allCases.flatMap { disruption in
         Role.allCases.flatMap { role in
-            Phase.allCases.map { Cell(stroke: stroke, role: role, phase: $0) }
+            Phase.allCases.map { Cell(disruption: disruption, role: role, phase: $0) }
         }
     }
 
@@ -66,14 +66,14 @@ package struct Coverage: Hashable, Sendable {
 
     /// Who is struck by what, at one moment.
     struct Sighting {
-        var stroke: Stroke
+        var disruption: Disruption
         var role: Role
         var phases: PhaseSet
     }
 
-    /// Counts a stroke in every phase that its victim is in; in none it is steady.
+    /// Counts a disruption in every phase that its victim is in; in none it is steady.
     mutating func add(_ sighting: Sighting) {
-        let cell = Cell(stroke: sighting.stroke, role: sighting.role, phase: .steady)
+        let cell = Cell(disruption: sighting.disruption, role: sighting.role, phase: .steady)
         guard let first = Self.places[cell] else { return }
         for place in Phase.allCases.indices where sighting.phases.contains(place) {
             self.counts[first + place] += 1

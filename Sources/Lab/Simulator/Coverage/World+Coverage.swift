@@ -5,21 +5,21 @@ import ReplicaCore
 
 /// Counts who is struck by what, and when: see `Coverage`.
 ///
-/// Strokes are rare, so that looking around at each costs a run nothing.
+/// Disruptions are rare, so that looking around at each costs a run nothing.
 ///
 /// A delayed fault counts when it takes effect. A promotion or removal counts on completion, with
 /// the role and phase at the time of its request.
 extension World {
     /// Counts that something strikes a node now, if it runs.
-    func count(_ stroke: Stroke, _ node: Node) {
-        if let sighting = self.sighting(of: stroke, node) { self.coverage.add(sighting) }
+    func count(_ disruption: Disruption, _ node: Node) {
+        if let sighting = self.sighting(of: disruption, node) { self.coverage.add(sighting) }
     }
 
-    /// What a stroke at a node would count as now; nil when the node does not run.
-    func sighting(of stroke: Stroke, _ node: Node) -> Coverage.Sighting? {
+    /// What a disruption at a node would count as now; nil when the node does not run.
+    func sighting(of disruption: Disruption, _ node: Node) -> Coverage.Sighting? {
         guard node.isUp, let core = node.core else { return nil }
         return Coverage.Sighting(
-            stroke: stroke,
+            disruption: disruption,
             role: Self.role(of: core),
             phases: self.phases(of: node, core)
         )

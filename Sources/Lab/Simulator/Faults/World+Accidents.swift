@@ -7,7 +7,7 @@ import ReplicaCore
 /// What befalls all of a member's data while it is down.
 struct Accident {
     /// `lostDisk` or `olderCopy`.
-    var kind: HazardKind
+    var kind: UnscheduledFaultKind
     /// Who is struck, as seen when its process ended.
     var sighting: Coverage.Sighting?
 }
@@ -37,12 +37,15 @@ struct Reach: Comparable {
 /// then each majority has one that remembers.
 extension World {
     /// Ends a process whose data are not there, or not the same, when it starts again.
-    func ruin(_ node: Node, _ kind: HazardKind) {
+    func ruin(_ node: Node, _ kind: UnscheduledFaultKind) {
         defer { if kind == .olderCopy { self.copyData() } }
         guard kind == .lostDisk || node.copy != nil, self.mayDamage(node) else { return }
         // Nobody can tell that a member lost its data who does not know that it had any.
         guard self.isKnownAsStarted(node) else { return }
-        node.accident = Accident(kind: kind, sighting: self.sighting(of: .hazard(kind), node))
+        node.accident = Accident(
+            kind: kind,
+            sighting: self.sighting(of: .unscheduledFault(kind), node)
+        )
         self.kill(node, cutsPower: self.random.chance(0.5))
     }
 

@@ -12,7 +12,9 @@ import Storage
 extension World {
     /// Whether this run destroys data that was synced.
     var damages: Bool {
-        zip(HazardKind.allCases, self.options.hazards).contains { $0.destroysData && $1 > 0 }
+        zip(UnscheduledFaultKind.allCases, self.options.unscheduledFaults).contains {
+            $0.destroysData && $1 > 0
+        }
     }
 
     func damage(_ node: Node, misdirects: Bool) {
@@ -33,7 +35,7 @@ extension World {
         let length = misdirects ? min(512, size - max(offset, source)) : 1
         let bit = UInt8(1 << self.random.below(8))
         node.isDamaged = true
-        self.count(.hazard(misdirects ? .misdirectedWrite : .bitRot), node)
+        self.count(.unscheduledFault(misdirects ? .misdirectedWrite : .bitRot), node)
         self.trace.note(
             "file corrupted at offset $1",
             Int32(node.place),

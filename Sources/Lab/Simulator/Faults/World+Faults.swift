@@ -24,11 +24,13 @@ struct FaultEffect {
 /// The lab's faults, done to the simulated cluster.
 extension World {
     func planFaults() {
-        for kind in HazardKind.allCases.indices where self.options.hazards[kind] > 0 {
-            self.planHazard(kind)
+        for kind in UnscheduledFaultKind.allCases.indices
+        where self.options.unscheduledFaults[kind] > 0 {
+            self.planUnscheduledFault(kind)
         }
-        for kind in ChoreKind.allCases.indices where self.options.chores[kind] > 0 {
-            self.planChore(kind)
+        for kind in AdminOperationKind.allCases.indices where self.options.adminOperations[kind] > 0
+        {
+            self.planAdminOperation(kind)
         }
         guard var nemesis = self.options.nemesis, !nemesis.choices.isEmpty else { return }
         nemesis.startsFaultsUntilEnd = true
@@ -46,7 +48,7 @@ extension World {
     }
 
     func begin(fault number: Int) {
-        guard self.phase == .faults, !self.liesInWait(.fault(number)) else { return }
+        guard self.phase == .faults, !self.defersUntilTriggered(.fault(number)) else { return }
         self.begin(fault: number, at: nil)
     }
 
@@ -154,11 +156,11 @@ extension World {
     private func strike(
         _ nodes: [Node],
         _ kind: ProcessEffect,
-        _ stroke: FaultKind
+        _ disruption: FaultKind
     ) -> FaultEffect {
         var effect = FaultEffect()
         for node in nodes where kind == .freeze ? node.isAwake : node.isUp {
-            self.count(.fault(stroke), node)
+            self.count(.fault(disruption), node)
             switch kind {
             case .signal:
                 effect.restarts.append(node.place)

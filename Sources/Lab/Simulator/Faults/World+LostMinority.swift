@@ -74,7 +74,7 @@ extension World {
     /// - Returns: Whether another change is due.
     func planInterruptedChange() -> Bool {
         let countMax = min(4, self.options.faultPhase / 10_000_000_000)
-        guard self.mayLoseMinority, self.options.contains(.chore(.reconfigure)),
+        guard self.mayLoseMinority, self.options.contains(.adminOperation(.reconfigure)),
             self.interruptedChangeCount < countMax
         else { return false }
         self.interruptedChangeCount += 1

@@ -20,7 +20,7 @@ extension World {
         }
         guard !followers.isEmpty, self.random.chance(0.5) else { return }
         let node = self.random.pick(followers)
-        self.count(.hazard(.stalledDisk), node)
+        self.count(.unscheduledFault(.stalledDisk), node)
         let end = self.now + 200_000_000 + self.random.upTo(1_000_000_000)
         node.stalledUntil = max(node.stalledUntil, end)
         node.tearTime = node.stalledUntil
@@ -48,7 +48,7 @@ extension World {
             guard self.perform(step, node) else { return }
         }
         self.trace.note("lost the last sector of a WAL batch", Int32(node.place), at: self.now)
-        self.count(.hazard(.power), node)
+        self.count(.unscheduledFault(.power), node)
         if self.options.tearsReconfigurations {
             // A leader would repeat the commit index before the member campaigns.
             self.improvise(.isolate(.member(node.name)), for: 3_000_000_000)

@@ -30,12 +30,14 @@ extension SwarmOptions {
             overlap: random.pick([1, 2, 3]),
             quiet: 0
         )
-        let unplanned: [HazardKind] = [.kill, .power, .failedSync, .blackout, .pause, .cut]
-        self.hazards = HazardKind.allCases.map {
+        let unplanned: [UnscheduledFaultKind] = [
+            .kill, .power, .failedSync, .blackout, .pause, .cut,
+        ]
+        self.unscheduledFaults = UnscheduledFaultKind.allCases.map {
             unplanned.contains($0) && random.chance(0.25)
                 ? random.pick([4, 10]) * 1_000_000_000 : 0
         }
-        self.chores = ChoreKind.allCases.map {
+        self.adminOperations = AdminOperationKind.allCases.map {
             $0 == .moveLeader && random.chance(0.25) ? 4_000 * millisecond : 0
         }
     }

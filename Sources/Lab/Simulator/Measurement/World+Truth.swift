@@ -25,7 +25,7 @@ extension World {
             (node.allegiance.term, node.allegiance.leader) = (core.term, core.leader)
             if core.leader != 0 { node.allegiance.lastLed = (core.term, node.life) }
             self.recordTruth()
-        case .connect, .expire, .fault, .heal, .hazard, .look: self.recordTruth()
+        case .connect, .expire, .fault, .heal, .unscheduledFault, .look: self.recordTruth()
         default: break
         }
     }
@@ -119,7 +119,7 @@ extension World {
         switch call.asker {
         case .client(let number): request.member = self.nodes[self.clients[number].node].name
         case .canary: request.isCanary = true
-        case .setup, .login, .chore, .final, .required: return
+        case .setup, .login, .adminOperation, .final, .required: return
         }
         if let response { request.result = response.changesStore ? .changedStore : .changedNothing }
         self.truth?.record(request)

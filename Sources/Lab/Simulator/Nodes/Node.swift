@@ -61,7 +61,7 @@ package final class Node {
     package var cleaningNumber: UInt64?
     package var nextCleaning = 0
     /// The last time that it was seen to lead, where that is dangerous.
-    var reign = Reign()
+    var leaderState = LeaderState()
     var stall = StallRecord()
     var lag: LagRecord?
     /// Kept only in runs that lose a minority.

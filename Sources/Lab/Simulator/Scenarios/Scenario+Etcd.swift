@@ -104,7 +104,7 @@ extension Scenario {
     }
 }
 
-extension ChoreKind {
+extension AdminOperationKind {
     /// How the outcome of what it asks is read.
     var shape: RPCShape {
         switch self {

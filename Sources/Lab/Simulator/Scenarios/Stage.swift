@@ -71,10 +71,16 @@ final class Stage {
     func ask(
         _ node: Int,
         _ request: ReplicaRequest,
-        _ chore: ChoreKind,
+        _ adminOperation: AdminOperationKind,
         timeout: Int64 = Stage.second
     ) {
-        self.world.call(.chore(chore), node, .other(request, chore.shape), -1, timeout: timeout)
+        self.world.call(
+            .adminOperation(adminOperation),
+            node,
+            .other(request, adminOperation.shape),
+            -1,
+            timeout: timeout
+        )
         self.run(for: Self.second / 10)
     }
 

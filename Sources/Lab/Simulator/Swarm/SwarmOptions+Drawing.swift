@@ -11,14 +11,14 @@ extension SwarmOptions {
         self.drawClients(&random)
         self.drawWorld(&random)
         self.drawFaults(&random)
-        self.drawChores(&random)
-        if random.chance(0.5) { self.ambush = random.pick([0.3, 0.9]) }
+        self.drawAdminOperations(&random)
+        if random.chance(0.5) { self.triggeredFault = random.pick([0.3, 0.9]) }
         self.promotion = random.pick([0.1, 0.7])
         self.damagesLearners = random.chance(0.25)
-        self.wedge = random.pick([0, 0.7])
-        self.regicide = random.pick([0, 0, 0.6])
+        self.removalPartition = random.pick([0, 0.7])
+        self.killNewLeader = random.pick([0, 0, 0.6])
         self.appendBytesMax = random.pick([1, 1 << 20])
-        self.exile = random.pick([0, 0.7])
+        self.isolateLeader = random.pick([0, 0.7])
         self.upgrades = random.chance(0.25)
         self.drawAccidents(&random)
         // Drawn last, so that a stored seed of another workload stays the run that it was.
@@ -30,9 +30,11 @@ extension SwarmOptions {
         self.isRestored = seed % 5 == 1
         self.groupsWrites = seed % 7 > 4
         self.tearsReconfigurations =
-            (1...4).contains(seed % 11) && self.contains(.chore(.reconfigure))
-        self.losesMinority = seed % 13 < 7 && self.contains(.chore(.reconfigure))
-        if seed % 4 == 0, self.contains(.hazard(.stalledDisk)) { self.backlogBytesMax = 8_192 }
+            (1...4).contains(seed % 11) && self.contains(.adminOperation(.reconfigure))
+        self.losesMinority = seed % 13 < 7 && self.contains(.adminOperation(.reconfigure))
+        if seed % 4 == 0, self.contains(.unscheduledFault(.stalledDisk)) {
+            self.backlogBytesMax = 8_192
+        }
         if (13...14).contains(seed % 17) { self.drawDistance(&random) }
     }
 
@@ -86,15 +88,17 @@ extension SwarmOptions {
     }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
-        for (place, kind) in HazardKind.allCases.enumerated() {
+        for (place, kind) in UnscheduledFaultKind.allCases.enumerated() {
             // Accidents and stalls are drawn last.
             guard ![.lostDisk, .olderCopy, .stalledDisk].contains(kind), random.chance(0.45) else {
                 continue
             }
-            self.hazards[place] = random.pick([1, 3, 10, 30]) * 1_000_000_000
+            self.unscheduledFaults[place] = random.pick([1, 3, 10, 30]) * 1_000_000_000
         }
         // Where a clock jumps, a lease may end at any time.
-        if self.workload.kind == .lease, random.chance(0.8) { self.leaveOut(.hazard(.jump)) }
+        if self.workload.kind == .lease, random.chance(0.8) {
+            self.leaveOut(.unscheduledFault(.jump))
+        }
         // A cluster that is never up shows nothing.
         self.space(.kill, by: self.downTime / 2)
         self.space(.power, by: self.downTime / 2)
@@ -120,38 +124,46 @@ extension SwarmOptions {
     /// Accidents with all of a member's data happen where data get lost anyway: the operator of such a run
     /// removes only those that died.
     private mutating func drawAccidents(_ random: inout SeededRandom) {
-        let destroying = HazardKind.allCases.filter(\.destroysData)
-        guard destroying.contains(where: { self.contains(.hazard($0)) }), random.chance(0.7) else {
+        let destroying = UnscheduledFaultKind.allCases.filter(\.destroysData)
+        guard destroying.contains(where: { self.contains(.unscheduledFault($0)) }),
+            random.chance(0.7)
+        else {
             return
         }
         // Damage would leave few members to strike: it stays until they start again.
-        if random.chance(0.4) { for kind in destroying { self.leaveOut(.hazard(kind)) } }
-        for (place, kind) in HazardKind.allCases.enumerated() {
+        if random.chance(0.4) { for kind in destroying { self.leaveOut(.unscheduledFault(kind)) } }
+        for (place, kind) in UnscheduledFaultKind.allCases.enumerated() {
             guard kind == .lostDisk || kind == .olderCopy, random.chance(0.7) else { continue }
-            self.hazards[place] = random.pick([1, 3, 10]) * 1_000_000_000
+            self.unscheduledFaults[place] = random.pick([1, 3, 10]) * 1_000_000_000
             self.space(kind, by: self.downTime / 2)
         }
     }
 
     private mutating func drawStalls(_ random: inout SeededRandom) {
-        guard random.chance(0.45), let place = HazardKind.allCases.firstIndex(of: .stalledDisk)
+        guard random.chance(0.45),
+            let place = UnscheduledFaultKind.allCases.firstIndex(of: .stalledDisk)
         else { return }
         // A leader can be blamed for keeping its place only while its followers stay healthy for many seconds.
         let isAlone = random.chance(0.15) && self.voters >= 3
         if isAlone {
             let parts: [SwarmPart] = [
-                .exile, .regicide, .ambushes, .loss, .chore(.moveLeader), .chore(.reconfigure),
+                .isolateLeader, .killNewLeader, .triggeredFaults, .loss,
+                .adminOperation(.moveLeader), .adminOperation(.reconfigure),
             ]
-            for part in parts + HazardKind.allCases.map(SwarmPart.hazard) { self.leaveOut(part) }
+            for part in parts + UnscheduledFaultKind.allCases.map(SwarmPart.unscheduledFault) {
+                self.leaveOut(part)
+            }
             self.nemesis = nil
         }
-        self.hazards[place] = (isAlone ? 10 : random.pick([10, 20])) * 1_000_000_000
+        self.unscheduledFaults[place] = (isAlone ? 10 : random.pick([10, 20])) * 1_000_000_000
     }
 
     /// Other faults would interrupt the catch-up before its time limit.
     private mutating func drawSlowLink(_ random: inout SeededRandom) {
         guard random.chance(0.05), self.voters >= 3 else { return }
-        for part in SwarmPart.allCases where part != .chore(.compact) { self.leaveOut(part) }
+        for part in SwarmPart.allCases where part != .adminOperation(.compact) {
+            self.leaveOut(part)
+        }
         self.bandwidth = random.pick([1, 2]) << 20
         self.snapshotPadding = random.pick([1, 2]) << 20
         self.snapshotCount = random.pick([10, 30])
@@ -166,17 +178,19 @@ extension SwarmOptions {
         self.variesDistance = random.chance(0.3)
     }
 
-    /// Has a hazard strike no more often than that on average.
-    private mutating func space(_ kind: HazardKind, by time: Int64) {
-        guard let place = HazardKind.allCases.firstIndex(of: kind), self.hazards[place] > 0 else {
+    /// Raises the mean interval of an unscheduled fault to at least `time`.
+    private mutating func space(_ kind: UnscheduledFaultKind, by time: Int64) {
+        guard let place = UnscheduledFaultKind.allCases.firstIndex(of: kind),
+            self.unscheduledFaults[place] > 0
+        else {
             return
         }
-        self.hazards[place] = max(self.hazards[place], time)
+        self.unscheduledFaults[place] = max(self.unscheduledFaults[place], time)
     }
 
-    private mutating func drawChores(_ random: inout SeededRandom) {
-        for kind in ChoreKind.allCases.indices where random.chance(0.6) {
-            self.chores[kind] = random.pick([500, 2_000, 10_000]) * 1_000_000
+    private mutating func drawAdminOperations(_ random: inout SeededRandom) {
+        for kind in AdminOperationKind.allCases.indices where random.chance(0.6) {
+            self.adminOperations[kind] = random.pick([500, 2_000, 10_000]) * 1_000_000
         }
     }
 }

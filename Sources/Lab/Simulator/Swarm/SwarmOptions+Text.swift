@@ -70,22 +70,28 @@ extension SwarmOptions {
             let text = (self.variesDistance ? "up to " : "") + Self.span(self.distance)
             fields.append((SwarmPart.distance.name, text))
         }
-        let hazards = Self.list(HazardKind.allCases.map(\.name), self.hazards)
-        fields.append(("unscheduled faults", hazards))
-        fields.append((SwarmPart.ambushes.name, "\(self.ambush)"))
+        let unscheduledFaults = Self.list(
+            UnscheduledFaultKind.allCases.map(\.name),
+            self.unscheduledFaults
+        )
+        fields.append(("unscheduled faults", unscheduledFaults))
+        fields.append((SwarmPart.triggeredFaults.name, "\(self.triggeredFault)"))
         fields.append(("data corruption", self.damagesLearners ? "learners only" : "any member"))
-        fields.append((SwarmPart.wedges.name, "\(self.wedge)"))
+        fields.append((SwarmPart.partitionOnRemoval.name, "\(self.removalPartition)"))
         if self.tearsReconfigurations {
             fields.append((SwarmPart.tornReconfiguration.name, "true"))
         }
         if self.losesMinority { fields.append((SwarmPart.lostMinority.name, "true")) }
-        fields.append((SwarmPart.regicide.name, "\(self.regicide)"))
-        fields.append((SwarmPart.exile.name, "\(self.exile)"))
+        fields.append((SwarmPart.killNewLeader.name, "\(self.killNewLeader)"))
+        fields.append((SwarmPart.isolateLeader.name, "\(self.isolateLeader)"))
         fields.append(("upgrades", "\(self.upgrades)"))
         fields.append(("append messages", "up to \(self.appendBytesMax) bytes of entries"))
         fields.append(("learner promotion", "\(self.promotion)"))
-        let chores = Self.list(ChoreKind.allCases.map(\.name), self.chores)
-        fields.append(("admin operations", chores))
+        let adminOperations = Self.list(
+            AdminOperationKind.allCases.map(\.name),
+            self.adminOperations
+        )
+        fields.append(("admin operations", adminOperations))
         fields.append(("scheduled faults", self.nemesisText))
         return fields
     }

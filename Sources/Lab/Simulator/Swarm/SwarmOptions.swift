@@ -107,26 +107,26 @@ package struct SwarmOptions: Sendable {
     /// How many operations there are to be before the faults end.
     package var operations = 5_000
     package var nemesis: Nemesis?
-    /// The mean time between two hazards of each kind, in nanoseconds; 0 for never.
-    package var hazards: [Int64] = HazardKind.allCases.map { _ in 0 }
-    /// How likely a hazard or a fault waits for a member in a rare phase; see `Ambush`.
-    package var ambush = 0.0
+    /// The mean time between two unscheduled faults of each kind, in nanoseconds; 0 for never.
+    package var unscheduledFaults: [Int64] = UnscheduledFaultKind.allCases.map { _ in 0 }
+    /// How likely a fault waits for a member in a rare phase; see `TriggeredFault`.
+    package var triggeredFault = 0.0
     /// Whether damage to synced data spares the voters; the operator then always keeps a learner.
     package var damagesLearners = false
-    /// How likely the removal of a voter is when the cluster splits; see `Wedge`.
-    package var wedge = 0.0
+    /// How likely the removal of a voter is when the cluster splits; see `RemovalPartition`.
+    package var removalPartition = 0.0
     /// Whether followers lose power while they write membership changes.
     package var tearsReconfigurations = false
     /// Whether a bare majority has to recover without the others, also just after changes of the voters.
     package var losesMinority = false
     /// How likely a new leader dies after its first few effects.
-    package var regicide = 0.0
+    package var killNewLeader = 0.0
     /// How likely a leader is cut off, or stands still, until the others have another one.
-    package var exile = 0.0
+    package var isolateLeader = 0.0
     /// How likely the operator promotes a learner when it could, instead of leaving it one.
     package var promotion = 0.7
-    /// The mean time between two of the operator's chores of each kind; 0 for never.
-    package var chores: [Int64] = ChoreKind.allCases.map { _ in 0 }
+    /// The mean time between two admin operations of each kind; 0 for never.
+    package var adminOperations: [Int64] = AdminOperationKind.allCases.map { _ in 0 }
 
     // The end.
     /// How long a healed quorum may take until it answers, in nanoseconds of simulated time.
@@ -143,7 +143,7 @@ package struct SwarmOptions: Sendable {
     /// What the world lies about; nil but for tests of the checks.
     package var sabotage: Sabotage?
 
-    var threatensLeaders: Bool { self.regicide > 0 || self.exile > 0 }
+    var threatensLeaders: Bool { self.killNewLeader > 0 || self.isolateLeader > 0 }
 
     /// The options of a run in which nothing goes wrong.
     package init(calm seed: UInt64) {

@@ -2,9 +2,9 @@ package import Faults
 
 /// Something that goes wrong in a run, or is done in it, and that can be left out by itself.
 package enum SwarmPart: Hashable, Sendable, CaseIterable {
-    case hazard(HazardKind)
+    case unscheduledFault(UnscheduledFaultKind)
     case fault(FaultKind)
-    case chore(ChoreKind)
+    case adminOperation(AdminOperationKind)
     /// Messages are lost.
     case loss
     /// Messages come twice.
@@ -14,13 +14,13 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
     /// Messages between members take up to a third of the election timeout.
     case distance
     /// What goes wrong waits for rare phases.
-    case ambushes
+    case triggeredFaults
     /// The cluster splits while voters are removed.
-    case wedges
+    case partitionOnRemoval
     /// Leaders die soon after their election.
-    case regicide
+    case killNewLeader
     /// Leaders are cut off, or stand still, until there is another one.
-    case exile
+    case isolateLeader
     case upgrades
     /// One member starts late, behind links of limited bandwidth.
     case slowLink
@@ -31,28 +31,30 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 
     /// All of them, the largest first: without the faults a run is easier to read than without losses.
     package static let allCases: [SwarmPart] =
-        FaultKind.simulated.map(Self.fault) + HazardKind.allCases.map(Self.hazard)
-        + ChoreKind.allCases.map(Self.chore)
+        FaultKind.simulated.map(Self.fault)
+        + UnscheduledFaultKind.allCases.map(Self.unscheduledFault)
+        + AdminOperationKind.allCases.map(Self.adminOperation)
         + [
-            .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration,
+            .triggeredFaults, .partitionOnRemoval, .killNewLeader, .isolateLeader, .upgrades,
+            .slowLink, .tornReconfiguration,
             .lostMinority, .loss, .repetition, .reordering, .distance,
         ]
 
-    /// Its name on a command line; a hazard and a fault may have the same one, and then the fault is
+    /// Its name on a command line; if an unscheduled fault has the same one, a scheduled fault is named like
     /// `fault-pause`.
     package var name: String {
         switch self {
-        case .hazard(let kind): kind.name
+        case .unscheduledFault(let kind): kind.name
         case .fault(let kind): "fault-\(kind.rawValue)"
-        case .chore(let kind): kind.name
+        case .adminOperation(let kind): kind.name
         case .loss: "loss"
         case .repetition: "duplication"
         case .reordering: "reordering"
         case .distance: "distance"
-        case .ambushes: "triggered-faults"
-        case .wedges: "partition-on-removal"
-        case .regicide: "kill-new-leader"
-        case .exile: "isolate-leader"
+        case .triggeredFaults: "triggered-faults"
+        case .partitionOnRemoval: "partition-on-removal"
+        case .killNewLeader: "kill-new-leader"
+        case .isolateLeader: "isolate-leader"
         case .upgrades: "upgrades"
         case .slowLink: "slow-link"
         case .tornReconfiguration: "torn-reconfiguration"
@@ -62,8 +64,8 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 
     /// Other accepted spellings, which scripts and stored seeds contain.
     private static let aliases: [String: SwarmPart] = [
-        "repetition": .repetition, "ambushes": .ambushes, "wedges": .wedges,
-        "regicide": .regicide, "exile": .exile,
+        "repetition": .repetition, "ambushes": .triggeredFaults, "wedges": .partitionOnRemoval,
+        "regicide": .killNewLeader, "exile": .isolateLeader,
     ]
 
     /// The part of this name, or else the parts that imitate the lab's fault of this name; nil if it is neither.
@@ -73,8 +75,8 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         return self.allCases.filter { part in
             switch part {
             case .fault(let own): own == kind
-            case .hazard(let hazard): hazard.family == kind
-            case .chore(.reconfigure): [.add, .promote, .remove, .replace].contains(kind)
+            case .unscheduledFault(let unscheduledFault): unscheduledFault.family == kind
+            case .adminOperation(.reconfigure): [.add, .promote, .remove, .replace].contains(kind)
             case .loss: kind == .lossy
             case .upgrades: kind == .upgrade
             default: false
@@ -86,7 +88,8 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         let named = Self.allCases.first { $0.name == name }
         let text = String(name)
         let raw =
-            HazardKind(rawValue: text).map(Self.hazard) ?? ChoreKind(rawValue: text).map(Self.chore)
+            UnscheduledFaultKind(rawValue: text).map(Self.unscheduledFault)
+            ?? AdminOperationKind(rawValue: text).map(Self.adminOperation)
         guard let part = named ?? raw ?? Self.aliases[text] else { return nil }
         self = part
     }
@@ -95,17 +98,17 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 extension SwarmOptions {
     package func contains(_ part: SwarmPart) -> Bool {
         switch part {
-        case .hazard(let kind): self.hazards[Self.place(kind)] > 0
+        case .unscheduledFault(let kind): self.unscheduledFaults[Self.place(kind)] > 0
         case .fault(let kind): self.nemesis?.choices.contains { $0.kind == kind } ?? false
-        case .chore(let kind): self.chores[Self.place(kind)] > 0
+        case .adminOperation(let kind): self.adminOperations[Self.place(kind)] > 0
         case .loss: self.loss > 0
         case .repetition: self.repetition > 0
         case .reordering: self.reordering > 0
         case .distance: self.distance > 0
-        case .ambushes: self.ambush > 0
-        case .wedges: self.wedge > 0
-        case .regicide: self.regicide > 0
-        case .exile: self.exile > 0
+        case .triggeredFaults: self.triggeredFault > 0
+        case .partitionOnRemoval: self.removalPartition > 0
+        case .killNewLeader: self.killNewLeader > 0
+        case .isolateLeader: self.isolateLeader > 0
         case .upgrades: self.upgrades
         case .slowLink: self.bandwidth > 0
         case .tornReconfiguration: self.tearsReconfigurations
@@ -115,19 +118,19 @@ extension SwarmOptions {
 
     package mutating func leaveOut(_ part: SwarmPart) {
         switch part {
-        case .hazard(let kind): self.hazards[Self.place(kind)] = 0
+        case .unscheduledFault(let kind): self.unscheduledFaults[Self.place(kind)] = 0
         case .fault(let kind):
             self.nemesis?.choices.removeAll { $0.kind == kind }
             if self.nemesis?.choices.isEmpty ?? false { self.nemesis = nil }
-        case .chore(let kind): self.chores[Self.place(kind)] = 0
+        case .adminOperation(let kind): self.adminOperations[Self.place(kind)] = 0
         case .loss: self.loss = 0
         case .repetition: self.repetition = 0
         case .reordering: self.reordering = 0
         case .distance: self.distance = 0
-        case .ambushes: self.ambush = 0
-        case .wedges: self.wedge = 0
-        case .regicide: self.regicide = 0
-        case .exile: self.exile = 0
+        case .triggeredFaults: self.triggeredFault = 0
+        case .partitionOnRemoval: self.removalPartition = 0
+        case .killNewLeader: self.killNewLeader = 0
+        case .isolateLeader: self.isolateLeader = 0
         case .upgrades: self.upgrades = false
         case .slowLink: self.bandwidth = 0
         case .tornReconfiguration: self.tearsReconfigurations = false

@@ -55,8 +55,8 @@ enum Event: Hashable {
     /// A fault of the schedule begins, or ends.
     case fault(Int32)
     case heal(Int32)
-    case hazard(Int32)
-    case chore(Int32)
+    case unscheduledFault(Int32)
+    case adminOperation(Int32)
     /// The run looks whether its phase is over.
     case look
 }

@@ -18,7 +18,7 @@ package struct SimulationResult {
     /// What the clients saw.
     package var history: History
     /// What that amounts to; nil when the run ended before.
-    package var judgement: Judgement?
+    package var evaluation: RunEvaluation?
     package var expectations: Expectations
     package var coverage: Coverage
     /// How often a minority was lost just after a leader had sent a change of the voters.
@@ -31,7 +31,7 @@ package struct SimulationResult {
     /// Whether nothing was broken, and it could not be told whether the history is linearizable, or
     /// whether a watch or a lease kept all its promises.
     package var isUndecided: Bool {
-        self.violation == nil && self.judgement?.outcome.undecided.isEmpty == false
+        self.violation == nil && self.evaluation?.outcome.undecided.isEmpty == false
     }
 }
 
@@ -59,7 +59,7 @@ extension SimulationResult {
             time: world.now,
             events: world.eventCount,
             history: world.history,
-            judgement: world.judgement,
+            evaluation: world.evaluation,
             expectations: world.expectations,
             coverage: world.coverage,
             lossesDuringChanges: world.lossesDuringChanges,

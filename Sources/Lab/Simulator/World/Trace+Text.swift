@@ -38,8 +38,10 @@ extension Event {
         case .watched(let message): "watch response \(message): delivery"
         case .fault(let number): "scheduled fault \(number + 1): inject"
         case .heal(let number): "scheduled fault \(number + 1): heal"
-        case .hazard(let kind): "unscheduled fault: \(HazardKind.allCases[Int(kind)].name)"
-        case .chore(let kind): "admin operation: \(ChoreKind.allCases[Int(kind)].name)"
+        case .unscheduledFault(let kind):
+            "unscheduled fault: \(UnscheduledFaultKind.allCases[Int(kind)].name)"
+        case .adminOperation(let kind):
+            "admin operation: \(AdminOperationKind.allCases[Int(kind)].name)"
         case .look: "check for the end of the phase"
         }
     }

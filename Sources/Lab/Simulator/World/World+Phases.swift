@@ -11,7 +11,7 @@ import Verdicts
 import WorkloadMessages
 import Workloads
 
-/// From faults over a healed quorum to the last judgement.
+/// From faults over a healed quorum to the final checks.
 extension World {
     func look() {
         let interval: Int64 = self.phase == .faults ? 1_000_000_000 : 100_000_000
@@ -100,8 +100,8 @@ extension World {
     }
 
     private var reconfigures: Int64 {
-        guard let kind = ChoreKind.allCases.firstIndex(of: .reconfigure) else { return 0 }
-        return self.options.chores[kind]
+        guard let kind = AdminOperationKind.allCases.firstIndex(of: .reconfigure) else { return 0 }
+        return self.options.adminOperations[kind]
     }
 
     private func awaitQuorumAgain() {
@@ -353,15 +353,15 @@ extension World {
 
     func judge() {
         self.digest.mix(self.finalHash)
-        let judgement = Judgement(
+        let evaluation = RunEvaluation(
             of: self.history,
             held: self.expectations,
             // A run whose unknown outcomes cannot be told apart soon is counted as undecided, unless
             // somebody wants to read about it.
             effort: self.options.recordsWorld ? .full : .brief
         )
-        self.judgement = judgement
-        for finding in judgement.outcome.violations {
+        self.evaluation = evaluation
+        for finding in evaluation.outcome.violations {
             self.fail(
                 finding.kind.property,
                 "\(finding.name): \(finding.sentence) \(finding.detail)"
@@ -383,8 +383,10 @@ extension World {
 
     /// By which share members' clocks may run faster than the clients' one.
     private var clockDriftMax: Double {
-        func strikes(_ kind: HazardKind) -> Bool {
-            zip(HazardKind.allCases, self.options.hazards).contains { $0 == kind && $1 > 0 }
+        func strikes(_ kind: UnscheduledFaultKind) -> Bool {
+            zip(UnscheduledFaultKind.allCases, self.options.unscheduledFaults).contains {
+                $0 == kind && $1 > 0
+            }
         }
         // A clock that jumps may end any lease: then only the other promises are judged.
         return strikes(.jump) ? 0.999_999 : strikes(.drift) ? Double(Self.driftPercentMax) / 100 : 0

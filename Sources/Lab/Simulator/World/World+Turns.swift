@@ -47,9 +47,11 @@ extension World {
         if self.options.threatensLeaders { self.threaten(node, core) }
         guard node.life == life else { return }
         self.carryOut(node, core)
-        if !self.ambushes.isEmpty { self.spring(at: node) }
-        if let wedge = self.wedge { self.drive(wedge, at: node) }
-        if node.reign.exile <= self.now { self.exile(node) }
+        if !self.triggeredFaults.isEmpty { self.fireTriggeredFault(at: node) }
+        if let removalPartition = self.removalPartition {
+            self.startIfDue(removalPartition, at: node)
+        }
+        if node.leaderState.isolationTime <= self.now { self.isolateLeader(node) }
         guard node.life == life, let core = node.core else { return }
         self.checkRenewals(node, core)
         if self.options.losesMinority { self.noteLearntMembership(node, core) }
@@ -122,7 +124,7 @@ extension World {
         guard node.fuse != .max else { return false }
         node.fuse -= 1
         guard node.fuse <= 0 else { return false }
-        self.count(.hazard(node.fuseCutsPower ? .power : .kill), node)
+        self.count(.unscheduledFault(node.fuseCutsPower ? .power : .kill), node)
         self.kill(node, cutsPower: node.fuseCutsPower)
         return true
     }
@@ -172,7 +174,7 @@ extension World {
         if self.isStalled(node) { return self.plan(event, within: 50_000_000) }
         if node.failsNextSync {
             if case .sync(let file) = step { node.disk.failSync(file) }
-            self.count(.hazard(.failedSync), node)
+            self.count(.unscheduledFault(.failedSync), node)
             self.trace.note("sync failed", Int32(place), at: self.now)
             return self.kill(node, cutsPower: false)
         }

@@ -61,8 +61,8 @@ package final class World {
     // What goes wrong, and what is done about it.
     var schedule: [ScheduledFault] = []
     var effects: [FaultEffect?] = []
-    var ambushes: [Ambush] = []
-    var wedge: Wedge?
+    var triggeredFaults: [TriggeredFault] = []
+    var removalPartition: RemovalPartition?
     /// What members forgot that were put back to older copies.
     var forgotten: [Reach] = []
     var recordedLeader: (place: Int?, term: UInt64) = (nil, 0)
@@ -93,7 +93,7 @@ package final class World {
     /// The hash of the rows that all members agree on in the end.
     var finalHash: UInt64 = 0
     /// What the whole history amounts to; nil until it is judged.
-    package var judgement: Judgement?
+    package var evaluation: RunEvaluation?
     /// Nil unless the run is measured.
     var truth: Truth?
 
@@ -158,7 +158,7 @@ package final class World {
         options.redirectsWithoutLeader = self.options.redirects
         // It would refuse most of the changes that the targeted faults wait for.
         options.strictReconfiguration =
-            self.options.isReconfigurationStrict && self.options.wedge == 0
+            self.options.isReconfigurationStrict && self.options.removalPartition == 0
             && !self.options.tearsReconfigurations
         options.appendBytesMax = self.options.appendBytesMax
         options.snapshotCount = self.options.snapshotCount
@@ -231,7 +231,7 @@ package final class World {
             time: self.now
         )
         // No operation shows what was seen inside the members: whoever judges the history has to be told.
-        guard self.judgement == nil else { return }
+        guard self.evaluation == nil else { return }
         self.history.events.append(
             Violation(
                 name: property.rawValue,
@@ -275,8 +275,8 @@ package final class World {
         case .watched(let message): self.watched(message)
         case .fault(let number): self.begin(fault: Int(number))
         case .heal(let number): self.heal(fault: Int(number))
-        case .hazard(let kind): self.strike(Int(kind))
-        case .chore(let kind): self.doChore(Int(kind))
+        case .unscheduledFault(let kind): self.strike(Int(kind))
+        case .adminOperation(let kind): self.runAdminOperation(Int(kind))
         case .look: self.look()
         }
     }
@@ -314,8 +314,8 @@ extension Event {
         case .watched(let message): joined(23, message)
         case .fault(let number): joined(24, number)
         case .heal(let number): joined(25, number)
-        case .hazard(let kind): joined(26, kind)
-        case .chore(let kind): joined(27, kind)
+        case .unscheduledFault(let kind): joined(26, kind)
+        case .adminOperation(let kind): joined(27, kind)
         case .look: joined(28, 0)
         case .watching(let message): joined(29, message)
         }

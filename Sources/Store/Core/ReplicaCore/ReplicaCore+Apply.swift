@@ -133,7 +133,7 @@ extension ReplicaCore {
             self.renew(token, lease)
         case (.downgrade, _): self.answerDowngrade(token)
         case (_, .compaction(let compaction)) where compaction.physical:
-            self.chores.compactionWaiters.append(token)
+            self.longRequests.compactionWaiters.append(token)
         default: self.answer(token, from: start)
         }
     }

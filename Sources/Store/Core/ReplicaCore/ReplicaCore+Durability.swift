@@ -108,7 +108,9 @@ extension ReplicaCore {
         self.snapshots.isSaving = false
         self.snapshots.making = nil
         self.log.housekeeping.keep(metadata)
-        for place in self.chores.hashings.indices { self.chores.hashings[place].hashing = nil }
+        for place in self.longRequests.hashings.indices {
+            self.longRequests.hashings[place].hashing = nil
+        }
         // The new backend is durable and supersedes the writes that these actions waited for.
         for action in waiting { self.perform(action) }
         self.noteOwnRole()

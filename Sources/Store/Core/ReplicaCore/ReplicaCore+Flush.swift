@@ -28,7 +28,7 @@ extension ReplicaCore {
             self.turnRaft()
             self.redirectWaiting(where: isRedirectable)
             self.serveReads()
-            self.doChores()
+            self.stepLongRequests()
             self.snapshotStep()
             self.saveSnapshotIfDue()
             self.trackCatchUp()

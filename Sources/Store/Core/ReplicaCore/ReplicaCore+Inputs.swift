@@ -40,7 +40,7 @@ extension ReplicaCore {
             || self.v2.store.nextExpiry != nil
         let longest = isWaitedFor ? self.options.heartbeatTicks : self.options.ticksPerSecond
         let due = UInt64(max(1, min(longest, self.raft.ticksUntilDue)))
-        let resumes = self.chores.compactionResumes
+        let resumes = self.longRequests.compactionResumes
         return resumes > self.now ? min(due, resumes - self.now) : due
     }
 

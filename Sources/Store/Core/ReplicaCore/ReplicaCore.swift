@@ -79,7 +79,7 @@ public final class ReplicaCore<Store: Backend> {
     var snapshots: Snapshots<Store>
     var proposals: Proposals
     var reads = PendingReads()
-    var chores = Chores()
+    var longRequests = LongRequests()
     var leadership = Leadership()
     var peers: Peers
     var permissions: Permissions

@@ -49,7 +49,7 @@ package enum GoValue {
     }
 
     /// Go takes the Greek letter beside the micro sign.
-    private static let spans = Measure(Measure.spans.units + [("\u{3BC}s", 1_000)])
+    private static let spans = QuantityParser(QuantityParser.spans.units + [("\u{3BC}s", 1_000)])
 
     private static func isDigit(_ byte: UInt8) -> Bool {
         (UInt8(ascii: "0")...UInt8(ascii: "9")) ~= byte

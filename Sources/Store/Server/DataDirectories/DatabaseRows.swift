@@ -41,7 +41,7 @@ final class DatabaseRows: Backend {
         guard Files.isFile(path) else { throw DataError("\(path) is not a regular file") }
         let inUse = DataError("\(path) is in use by another process; stop that process first")
         do {
-            if try Keeper(ofDatabase: path) == .ternd {
+            if try BackendKind(ofDatabase: path) == .ternd {
                 let hadReaders = Files.exists("\(path)-lock")
                 let database = try LMDBDatabase.open(inspected: path)
                 self.source = .ternd(database, try LMDBBackend(database))

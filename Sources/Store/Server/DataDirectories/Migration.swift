@@ -34,8 +34,8 @@ package struct Migration {
         self.init(try MemberDirectory(dataDirectory: dataDirectory, walDirectory: walDirectory))
     }
 
-    package var keeper: Keeper {
-        get throws { try Keeper(ofDatabase: self.directory.databasePath) }
+    package var backendKind: BackendKind {
+        get throws { try BackendKind(ofDatabase: self.directory.databasePath) }
     }
 
     /// Makes etcd's directory `ternd`'s.

@@ -53,23 +53,23 @@ import Verdicts
     private func status(
         of subject: PercentileLimit.Subject = .writeOutage,
         under limit: Int64,
-        in course: RunCourse
+        in analysis: RunAnalysis
     ) -> RunStatus {
-        TimeLimit(subject: subject, limit: limit * Self.millisecond).check(course).status
+        TimeLimit(subject: subject, limit: limit * Self.millisecond).check(analysis).status
     }
 
     /// A share of the workload's keys fails from 3 s to 8 s, and a share of all requests at any time.
-    private func course(
+    private func analysis(
         under load: ClientLoad,
         losingOneKeyOf shards: Int? = nil,
         with reply: ClientLoad.Reply = .refused,
         errors: (_ time: Int64) -> Double = { _ in 0 }
-    ) -> RunCourse {
+    ) -> RunAnalysis {
         var random = SeededRandom(seed: load.seed + 1_000)
         return load.run { time, _, key in
             if let shards, key % shards == 0, (3_000..<8_000).contains(time) { return reply }
             return random.chance(errors(time)) ? .refused : .served
-        }.course
+        }.analysis
     }
 
     /// Writes fail from 3 s to 7 s, and n1 gets none for some time before its exit at 5 s.
@@ -84,7 +84,7 @@ import Verdicts
         }
         run.event("member", [("member", "n1"), ("state", "exited")], at: 5_000)
         run.event("member", [("member", "n1"), ("state", "running")], at: 5_100)
-        #expect(self.status(under: 3_000, in: run.course) == expected)
+        #expect(self.status(under: 3_000, in: run.analysis) == expected)
     }
 
     @Test(arguments: Failure.allCases)
@@ -92,15 +92,15 @@ import Verdicts
         let length = Int64(failure.outage.count)
         var recoveries: [Bounds] = []
         for load in Self.seeds.map(ClientLoad.random) {
-            let course = try failure.run(under: load).course
+            let analysis = try failure.run(under: load).analysis
             for subject in [.writeOutage, .newLeaderWithin] as [PercentileLimit.Subject] {
-                let above = self.status(of: subject, under: length + Self.resolution, in: course)
+                let above = self.status(of: subject, under: length + Self.resolution, in: analysis)
                 #expect(above != .violated, "\(subject): \(load)")
                 guard length > 0 else { continue }
-                let below = self.status(of: subject, under: length - Self.resolution, in: course)
+                let below = self.status(of: subject, under: length - Self.resolution, in: analysis)
                 #expect(below != .holds, "\(subject): \(load)")
             }
-            recoveries += course.recoveries.map(\.bounds)
+            recoveries += analysis.recoveries.map(\.bounds)
         }
         #expect(recoveries.map(\.least).max() ?? 0 <= recoveries.compactMap(\.most).min() ?? .max)
     }
@@ -108,26 +108,26 @@ import Verdicts
     @Test(arguments: Failure.allCases, [1_000, 5_000] as [Int64])
     func `the canary decides a limit whatever the timeout`(failure: Failure, timeout: Int64) throws
     {
-        let course = try failure.run(under: ClientLoad(timeout: timeout)).course
+        let analysis = try failure.run(under: ClientLoad(timeout: timeout)).analysis
         let length = Int64(failure.outage.count)
-        #expect(self.status(under: length + 800, in: course) == .holds)
-        if length > 0 { #expect(self.status(under: length - 1_000, in: course) == .violated) }
+        #expect(self.status(under: length + 800, in: analysis) == .holds)
+        if length > 0 { #expect(self.status(under: length - 1_000, in: analysis) == .violated) }
     }
 
     @Test func `the failures of the only client's member violate no limit`() throws {
         let load = ClientLoad(clients: 1, hasCanary: false)
-        let course = try Failure.killedLeader.run(under: load).course
-        #expect(course.writes.outages.map(\.bounds.least) == [0])
-        #expect(self.status(under: 6_000, in: course) == .inconclusive)
+        let analysis = try Failure.killedLeader.run(under: load).analysis
+        #expect(analysis.writes.outages.map(\.bounds.least) == [0])
+        #expect(self.status(under: 6_000, in: analysis) == .inconclusive)
     }
 
     @Test func `a request that hangs does not join the outages of two steps`() throws {
         var run = TimedRun(every: 333) { time, _ in
             (3_000..<9_000).contains(time) ? .silence(990) : .write()
         }
-        #expect(self.status(under: 4_000, in: run.course) == .violated)
+        #expect(self.status(under: 4_000, in: run.analysis) == .violated)
         try run.fault("pause n1", ["n1"], 6_000..<9_000)
-        #expect(self.status(under: 4_000, in: run.course) == .inconclusive)
+        #expect(self.status(under: 4_000, in: run.analysis) == .inconclusive)
     }
 
     @Test func `a request that was only slow shows an outage for all of its wait`() {
@@ -140,7 +140,7 @@ import Verdicts
                 slow.request(.write(after: wait), to: member, at: call * Self.millisecond)
             }
         }
-        #expect(self.status(under: 2_500, in: slow.course) == .violated)
+        #expect(self.status(under: 2_500, in: slow.analysis) == .violated)
     }
 
     @Test(arguments: [10, 1_000, 100_000], [true, false])
@@ -157,14 +157,17 @@ import Verdicts
                     timeout: loss.timeout,
                     seed: seed
                 )
-                let course = self.course(under: load, losingOneKeyOf: loss.shards, with: loss.reply)
-                { _ in
+                let analysis = self.analysis(
+                    under: load,
+                    losingOneKeyOf: loss.shards,
+                    with: loss.reply
+                ) { _ in
                     loss.errors
                 }
                 // Without the canary, a long timeout hides the time until the last client hangs.
                 let limit: Int64 = hasCanary || loss.timeout == 1_000 ? 4_500 : 4_000
-                #expect(self.status(under: limit, in: course) != .holds, "\(loss): \(load)")
-                #expect(self.status(under: 5_100, in: course) != .violated, "\(loss): \(load)")
+                #expect(self.status(under: limit, in: analysis) != .holds, "\(loss): \(load)")
+                #expect(self.status(under: 5_100, in: analysis) != .violated, "\(loss): \(load)")
             }
         }
     }
@@ -178,14 +181,14 @@ import Verdicts
             time >= start && key % shards == 0 ? .refused : .served
         }
         try run.fault("kill s1", ["s1"], start..<15_000)
-        #expect(self.status(under: 5_000, in: run.course) == .inconclusive)
+        #expect(self.status(under: 5_000, in: run.analysis) == .inconclusive)
     }
 
     @Test func `a shard that holds its requests for less than the timeout is noticed`() {
-        let course = ClientLoad(clients: 9, timeout: 5_000).run { time, _, key in
+        let analysis = ClientLoad(clients: 9, timeout: 5_000).run { time, _, key in
             key % 3 == 0 && (3_000..<4_900).contains(time) ? .held(until: 4_900) : .served
-        }.course
-        #expect(self.status(under: 1_000, in: course) == .inconclusive)
+        }.analysis
+        #expect(self.status(under: 1_000, in: analysis) == .inconclusive)
     }
 
     @Test(arguments: [(false, RunStatus.holds), (true, .inconclusive)])
@@ -198,13 +201,13 @@ import Verdicts
             key % 3 == 0 && (3_000..<5_500).contains(time) ? .held(until: 5_500) : .served
         }
         if hasStep { try run.fault("pause s1", ["s1"], 3_000..<5_500) }
-        #expect(self.status(under: 1_000, in: run.course) == status)
+        #expect(self.status(under: 1_000, in: run.analysis) == status)
     }
 
     @Test(arguments: [10, 1_000])
     func `a limit well above the loss of a shard holds`(keys: Int) {
-        let course = self.course(under: ClientLoad(keys: keys), losingOneKeyOf: 3)
-        #expect(self.status(under: 7_500, in: course) == .holds)
+        let analysis = self.analysis(under: ClientLoad(keys: keys), losingOneKeyOf: 3)
+        #expect(self.status(under: 7_500, in: analysis) == .holds)
     }
 
     @Test(arguments: [10, 1_000], [true, false])
@@ -212,26 +215,26 @@ import Verdicts
         for seed in UInt64(1)...5 {
             let load = ClientLoad(keys: keys, hasCanary: hasCanary, seed: seed)
             for share in [0.01, 0.05, 0.2] {
-                let course = self.course(under: load) { _ in share }
-                #expect(self.status(under: 1_000, in: course) == .holds, "\(share): \(load)")
+                let analysis = self.analysis(under: load) { _ in share }
+                #expect(self.status(under: 1_000, in: analysis) == .holds, "\(share): \(load)")
             }
         }
     }
 
     @Test(arguments: [10, 1_000], UInt64(1)...5)
     func `a time of errors that also hit the canary is no lost shard`(keys: Int, seed: UInt64) {
-        let course = self.course(under: ClientLoad(keys: keys, seed: seed)) {
+        let analysis = self.analysis(under: ClientLoad(keys: keys, seed: seed)) {
             (3_000..<8_000).contains($0) ? 0.3 : 0
         }
-        #expect(self.status(under: 1_000, in: course) == .holds)
+        #expect(self.status(under: 1_000, in: analysis) == .holds)
     }
 
     @Test(arguments: [ClientLoad.Reply.refused, .lost], [true, false])
     func `a dead member is no lost shard`(reply: ClientLoad.Reply, hasCanary: Bool) {
-        let course = ClientLoad(keys: 1_000, hasCanary: hasCanary).run { time, member, _ in
+        let analysis = ClientLoad(keys: 1_000, hasCanary: hasCanary).run { time, member, _ in
             member == 1 && (3_000..<8_000).contains(time) ? reply : .served
-        }.course
-        #expect(self.status(under: 1_000, in: course) == .holds)
+        }.analysis
+        #expect(self.status(under: 1_000, in: analysis) == .holds)
     }
 
     @Test(arguments: [true, false])
@@ -241,13 +244,13 @@ import Verdicts
             outages.contains { $0.contains(time) } ? .lost : .served
         }
         for outage in outages { try run.fault("pause n1", ["n1"], outage) }
-        #expect(self.status(under: hasCanary ? 2_000 : 5_000, in: run.course) == .holds)
+        #expect(self.status(under: hasCanary ? 2_000 : 5_000, in: run.analysis) == .holds)
     }
 
     @Test func `the requests that a short failover loses are no lost shard`() {
-        let course = ClientLoad(clients: 9, keys: 1_000, timeout: 5_000).run { time, _, _ in
+        let analysis = ClientLoad(clients: 9, keys: 1_000, timeout: 5_000).run { time, _, _ in
             (3_000..<3_200).contains(time) ? .lost : .served
-        }.course
-        #expect(self.status(under: 1_500, in: course) == .holds)
+        }.analysis
+        #expect(self.status(under: 1_500, in: analysis) == .holds)
     }
 }

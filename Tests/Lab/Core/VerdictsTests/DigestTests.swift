@@ -8,10 +8,10 @@ import Verdicts
 
 @Suite struct DigestTests {
     /// Each report is a member, whose service is its first letter, a position and a digest.
-    private func judgement(
+    private func evaluation(
         _ reports: [(String, Int64, String)],
         rosters: [[String]] = []
-    ) -> Judgement {
+    ) -> RunEvaluation {
         var history = History()
         history.header = [.init("system", "toy")]
         history.events = rosters.map { names in
@@ -35,18 +35,18 @@ import Verdicts
             )
             history.events.append(state.event(at: Int64(index + 1) * 1_000_000_000))
         }
-        return Judgement(of: history, held: Expectations())
+        return RunEvaluation(of: history, held: Expectations())
     }
 
     private func status(_ reports: (String, Int64, String)...) -> RunStatus? {
-        self.judgement(reports).results.first { $0.name == .digests }?.status
+        self.evaluation(reports).results.first { $0.name == .digests }?.status
     }
 
     @Test func `different digests for one position are a violation with a time and members`() throws
     {
-        let judgement = self.judgement([("a1", 64, "x"), ("a1", 128, "y"), ("a2", 64, "z")])
-        let violation = try #require(judgement.outcome.violations.first)
-        #expect(judgement.status == .violated && violation.kind == .membersDiffer)
+        let evaluation = self.evaluation([("a1", 64, "x"), ("a1", 128, "y"), ("a2", 64, "z")])
+        let violation = try #require(evaluation.outcome.violations.first)
+        #expect(evaluation.status == .violated && violation.kind == .membersDiffer)
         #expect(violation.time == 3_000_000_000 && violation.detail.contains(/64, a1 .* and a2/))
     }
 
@@ -76,7 +76,9 @@ import Verdicts
             [("a1", 64, "x"), ("b1", 64, "y")],
         ]
         for reports in runs {
-            let result = try #require(self.judgement(reports).results.first { $0.name == .digests })
+            let result = try #require(
+                self.evaluation(reports).results.first { $0.name == .digests }
+            )
             #expect(result.status == .holds && !result.isApplicable)
         }
     }
@@ -96,25 +98,25 @@ import Verdicts
     @Test func `a run names the members that it has not compared`() throws {
         // a3 has other positions, a4 gives no digest, a5 is new, and the service b has no digests.
         let first = ["a1", "a2", "a3", "a4", "b1", "b2"]
-        let judgement = self.judgement(
+        let evaluation = self.evaluation(
             [("a1", 64, "x"), ("a2", 64, "x"), ("a3", 65, "y")],
             rosters: [first, first + ["a5"]]
         )
         let sentence = "No digest of a3 or a4 or a5 was compared with another member's."
-        let result = try #require(judgement.results.first { $0.name == .digests })
+        let result = try #require(evaluation.results.first { $0.name == .digests })
         #expect(result.status == .holds && result.sentence == sentence)
-        #expect(judgement.caveats.map(\.sentence) == [sentence])
+        #expect(evaluation.caveats.map(\.sentence) == [sentence])
         #expect(
-            DigestComparison(of: judgement.course.history).coverage
+            DigestComparison(of: evaluation.analysis.history).coverage
                 == ["a1": true, "a2": true, "a3": false, "a4": false]
         )
     }
 
     @Test func `a run that has compared all members names none`() {
-        let judgement = self.judgement(
+        let evaluation = self.evaluation(
             [("a1", 64, "x"), ("a2", 64, "x")],
             rosters: [["a1", "a2"]]
         )
-        #expect(judgement.caveats.isEmpty)
+        #expect(evaluation.caveats.isEmpty)
     }
 }

@@ -63,16 +63,16 @@ private struct Run {
         self.history.complete(id, with: answer, at: (time + latency) * Self.millisecond)
     }
 
-    var course: RunCourse {
+    var analysis: RunAnalysis {
         var run = self
         run.history.events += self.faults.flatMap(\.processEvents)
         run.history.events.sort { $0.time < $1.time }
         run.event("phase", [.init("name", "final")], at: 20_000)
-        return RunCourse(of: run.history, faults: self.faults)
+        return RunAnalysis(of: run.history, faults: self.faults)
     }
 
     /// What became of the leader under each fault.
-    var results: [TimedLeadership] { self.course.outages.map(\.timedLeadership) }
+    var results: [TimedLeadership] { self.analysis.outages.map(\.timedLeadership) }
 }
 
 extension TimedLeadership {
@@ -92,7 +92,7 @@ extension TimedLeadership {
         run.hit(.pause(.leader), 5_000..<9_000, member: "n2")
         run.leads("n3", 4, at: 6_200)
         #expect(
-            run.course.outages[0].timedLeadership
+            run.analysis.outages[0].timedLeadership
                 == .changed(after: 1_200 * Run.millisecond, member: "n3", term: 4)
         )
     }
@@ -103,9 +103,9 @@ extension TimedLeadership {
         run.write(at: 5_000, term: 2)
         run.leads("n3", 3, at: 6_200)
         run.write(at: 6_499, term: 3)
-        let course = run.course
-        #expect(course.timeToFirst(.write, after: course.outages[0]) == 1_500 * Run.millisecond)
-        #expect(course.timeToFirst(.read, after: course.outages[0]) == nil)
+        let analysis = run.analysis
+        #expect(analysis.timeToFirst(.write, after: analysis.outages[0]) == 1_500 * Run.millisecond)
+        #expect(analysis.timeToFirst(.read, after: analysis.outages[0]) == nil)
     }
 
     @Test(arguments: ["n2", "n1"])
@@ -117,7 +117,7 @@ extension TimedLeadership {
         self.run.leads("n1", 2, at: 1_900)
         self.run.leads(winner, 3, at: 4_500)
         #expect(self.run.results == [.elected(winner, 3, after: 3_500)])
-        #expect(self.run.course.timeline.leaders.map(\.member) == ["n1", "", winner])
+        #expect(self.run.analysis.timeline.leaders.map(\.member) == ["n1", "", winner])
     }
 
     @Test(arguments: [false, true])
@@ -140,9 +140,9 @@ extension TimedLeadership {
         self.run.leads("", 3, at: 1_030)
         self.run.leads(winner, term, at: 2_500)
         self.run.write(at: 2_600, term: Int64(term))
-        let course = self.run.course
+        let analysis = self.run.analysis
         #expect(self.run.results == [.elected(winner, Int64(term), after: 1_500)])
-        #expect(course.timeToFirst(.write, after: course.outages[0]) == 1_601 * Run.millisecond)
+        #expect(analysis.timeToFirst(.write, after: analysis.outages[0]) == 1_601 * Run.millisecond)
     }
 
     @Test mutating func `a thawed leader's claim alone does not end the vacancy`() {
@@ -216,6 +216,6 @@ extension TimedLeadership {
         self.run.leads("n2", 2, at: 2_000)
         self.run.leads("n2", 3, at: 2_050)
         #expect(self.run.results == [.elected("n2", 3, after: 1_050)])
-        #expect(self.run.course.timeline.leaders.map(\.member) == ["n1", "", "n2"])
+        #expect(self.run.analysis.timeline.leaders.map(\.member) == ["n1", "", "n2"])
     }
 }

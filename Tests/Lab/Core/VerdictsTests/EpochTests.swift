@@ -15,7 +15,7 @@ import Verdicts
     }
 
     private func expectHolds(sourceLocation: SourceLocation = #_sourceLocation) {
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         let text: Comment = "\(verdict.sentence) \(verdict.evidence)"
         #expect(verdict.status == .holds, text, sourceLocation: sourceLocation)
     }
@@ -27,14 +27,14 @@ import Verdicts
         self.run.restore(self.backup, bump: bump)
         self.run.list()
         self.run.put("d")
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         #expect(try #require(verdict.restores.first).lostWrites == lost)
         #expect(verdict.status == .holds)
         expectWording([verdict.sentence])
         #expect(verdict.checks.sweep.writes == 5 && verdict.checks.sweep.gaps == 0)
         #expect(verdict.checks.sweep.highestRevision == max(5, 4 + bump))
         self.run.history.events = []
-        #expect(self.run.judgement.status == .violated)
+        #expect(self.run.evaluation.status == .violated)
     }
 
     @Test(arguments: [0, 1_000] as [Int64])
@@ -44,10 +44,10 @@ import Verdicts
         damaged.store.events.removeFirst()
         self.run.restore(damaged, bump: bump)
         let read = self.run.list()
-        let finding = try #require(self.run.judgement.outcome.violations.first)
+        let finding = try #require(self.run.evaluation.outcome.violations.first)
         #expect(finding.name == "lost-write" && finding.witness == [0, read])
         expectWording([finding.detail], "\(bump)")
-        #expect(self.run.judgement.results.last?.observed.description == "1")
+        #expect(self.run.evaluation.results.last?.observed.description == "1")
     }
 
     @Test mutating func `a restore that keeps a later write is violated`() {
@@ -56,15 +56,15 @@ import Verdicts
         self.run.restore(self.backup)
         self.run.store = newer
         let read = self.run.list()
-        #expect(self.run.judgement.outcome.violations.first?.witness.last == read)
+        #expect(self.run.evaluation.outcome.violations.first?.witness.last == read)
     }
 
     @Test mutating func `a store that ignores the bump is violated`() {
         self.run.restore(self.backup, bump: 100)
         self.run.store = self.backup.store
         let read = self.run.list()
-        #expect(self.run.judgement.outcome.violations.first?.witness == [read])
-        #expect(self.run.judgement.evidence.contains("restored at revision 103"))
+        #expect(self.run.evaluation.outcome.violations.first?.witness == [read])
+        #expect(self.run.evaluation.evidence.contains("restored at revision 103"))
     }
 
     @Test(arguments: [false, true])
@@ -78,7 +78,7 @@ import Verdicts
         self.run.store = new
         self.run.list()
         if !isAfter { self.run.restore(self.backup) }
-        let finding = self.run.judgement.outcome.violations.first
+        let finding = self.run.evaluation.outcome.violations.first
         #expect(finding?.name == "stale-read" && finding?.witness == [write, read])
         var online = OnlineCheck(held: ModelRun.expectations)
         #expect(online.checkOrder(self.run.history)?.witness == [write, read])
@@ -92,7 +92,7 @@ import Verdicts
         self.run.restore(self.backup)
         self.run.execute(write, acknowledges: false)
         guard twice else { return self.expectHolds() }
-        #expect(self.run.judgement.status == .violated)
+        #expect(self.run.evaluation.status == .violated)
     }
 
     /// Revision 4 fits both epochs, so only the reads show which one executed the write.
@@ -104,7 +104,7 @@ import Verdicts
         if !isOld { answer = self.run.execute(write) }
         self.run.complete(write, with: answer)
         self.expectHolds()
-        #expect(self.run.judgement.restores.first?.lostWrites == (isOld ? [write] : []))
+        #expect(self.run.evaluation.restores.first?.lostWrites == (isOld ? [write] : []))
     }
 
     /// With seven such reads there are too many placements to try.
@@ -117,7 +117,7 @@ import Verdicts
             if read == reads[0] { answer?.results[0].keyValues[0].version = 7 }
             self.run.complete(read, with: answer)
         }
-        #expect(self.run.judgement.status == status)
+        #expect(self.run.evaluation.status == status)
     }
 
     @Test(arguments: [true, false])
@@ -127,7 +127,7 @@ import Verdicts
         self.run.restore(self.backup)
         let other = self.run.put("d")
         self.run.restore(later, recordsTime: hasTime)
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         #expect(verdict.status == (hasTime ? .holds : .inconclusive))
         #expect(verdict.restores.map(\.lostWrites) == (hasTime ? [[write], [other]] : [[write]]))
         #expect(hasTime || verdict.undecided.map(\.reason).first == .restore)
@@ -137,7 +137,7 @@ import Verdicts
         self.run.put("c")
         self.run.event("restore", [.init("revision", "many")])
         self.run.store = self.backup.store
-        #expect(self.run.judgement.status == .inconclusive)
+        #expect(self.run.evaluation.status == .inconclusive)
     }
 
     @Test mutating func `locks with a restore are inconclusive, with the reason`() {
@@ -150,8 +150,8 @@ import Verdicts
             at: self.run.tick()
         )
         self.run.restore(self.backup)
-        #expect(self.run.judgement.status == .inconclusive)
-        #expect(self.run.judgement.undecided.first?.reason == .restore)
+        #expect(self.run.evaluation.status == .inconclusive)
+        #expect(self.run.evaluation.undecided.first?.reason == .restore)
     }
 
     @Test mutating func `members must agree in each epoch, and be compared in the last`() {
@@ -161,10 +161,10 @@ import Verdicts
         differing.event("agreement", [.init("n1", "aa"), .init("n2", "ab")])
         differing.restore(self.backup)
         differing.event("agreement", [.init("n1", "aa"), .init("n2", "aa")])
-        #expect(Judgement(of: differing.history, held: expectations).status == .violated)
+        #expect(RunEvaluation(of: differing.history, held: expectations).status == .violated)
         self.run.event("agreement", [.init("n1", "aa"), .init("n2", "aa")])
         self.run.restore(self.backup)
-        #expect(Judgement(of: self.run.history, held: expectations).status == .inconclusive)
+        #expect(RunEvaluation(of: self.run.history, held: expectations).status == .inconclusive)
     }
 
     @Test(arguments: [(0, true), (2, true), (1_000, false)] as [(Int64, Bool)])
@@ -181,7 +181,7 @@ import Verdicts
         for key in ["d", "d", "d", "d"] { self.run.put(key) }
         self.run.deliver(to: &watch)
         self.expectHolds()
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         let restore = try #require(verdict.restores.first)
         #expect(restore.watchers == 1)
         #expect(restore.silentWatchers.map(\.rolledBackEvents) == (isSilent ? [3] : []))
@@ -197,7 +197,7 @@ import Verdicts
         for key in ["d", "d"] { self.run.put(key) }
         self.run.deliver(to: &watch)
         self.expectHolds()
-        #expect(self.run.judgement.restores.first?.silentWatchers.map(\.skippedRevisions) == [1])
+        #expect(self.run.evaluation.restores.first?.silentWatchers.map(\.skippedRevisions) == [1])
     }
 
     @Test mutating func `a delayed watch message belongs to the old epoch`() {
@@ -208,7 +208,7 @@ import Verdicts
         self.run.receive(.events, on: watch, events: [event])
         self.run.put("d")
         self.expectHolds()
-        #expect(self.run.judgement.restores.first?.watchers == 0)
+        #expect(self.run.evaluation.restores.first?.watchers == 0)
     }
 
     @Test mutating func `a client that lists again has missed nothing`() {
@@ -220,7 +220,7 @@ import Verdicts
         self.run.put("d")
         self.run.list()
         _ = self.run.watch(from: watch.next, process: 0)
-        #expect(self.run.judgement.restores.first?.silentWatchers == [])
+        #expect(self.run.evaluation.restores.first?.silentWatchers == [])
     }
 
     @Test mutating func `a watch that skips an event after the restore is violated`() {
@@ -229,7 +229,7 @@ import Verdicts
         let skipped = self.run.put("c")
         self.run.put("d")
         self.run.receive(.events, on: watch, events: self.run.store.events.suffix(1))
-        let finding = self.run.judgement.outcome.violations.first
+        let finding = self.run.evaluation.outcome.violations.first
         #expect(finding?.name == "watch-resumable" && finding?.witness == [skipped])
     }
 
@@ -241,7 +241,7 @@ import Verdicts
         self.run.store.compacted = 3
         var watch = self.run.watch(from: 2)
         self.run.deliver(to: &watch)
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         #expect(verdict.status == (isInBackup ? .inconclusive : .violated))
         #expect(verdict.undecided.map(\.reason).allSatisfy { $0 == .expectation })
     }
@@ -259,7 +259,7 @@ import Verdicts
         if !endsEarly { self.run.time += ModelRun.second }
         self.run.store.end(lease: 7)
         guard endsEarly else { return self.expectHolds() }
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         #expect(verdict.outcome.violations.map(\.name) == ["lease-early-expiry"])
         #expect(verdict.evidence.contains("the restore"))
         #expect(verdict.outcome.violations.first?.witness == [verdict.checks.sweep.operations - 1])
@@ -285,6 +285,6 @@ import Verdicts
         request(&self.run, "a", isDenied: isDenied)
         request(&self.run, "b", isDenied: true)
         guard isDenied else { return self.expectHolds() }
-        #expect(self.run.judgement.outcome.violations.map(\.name) == ["refused-despite-right"])
+        #expect(self.run.evaluation.outcome.violations.map(\.name) == ["refused-despite-right"])
     }
 }

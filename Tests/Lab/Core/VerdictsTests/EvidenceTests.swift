@@ -32,9 +32,9 @@ import Verdicts
     private static let lastEvent = #""revision":3,"events":[\#(last)]"#
     private static let lastRead = #""revision":4,"term":2,"results":[{"kvs":[\#(last)],"count":1}]"#
 
-    private func judge(_ text: String) throws -> Judgement {
+    private func judge(_ text: String) throws -> RunEvaluation {
         let history = try HistoryReader.read(Array(text.utf8))
-        return Judgement(
+        return RunEvaluation(
             of: history,
             held: Expectations.recorded(in: history)?.expectations ?? .unspoken
         )
@@ -96,7 +96,7 @@ import Verdicts
         let verdict = try self.judge(Self.sample + Self.faults(probes))
         #expect(
             verdict.status == status
-                && verdict.course.faults.count(where: \.tookEffect) == effective
+                && verdict.analysis.faults.count(where: \.tookEffect) == effective
         )
         expectWording([verdict.sentence] + verdict.remarks, "\(effective) of \(probes.count)")
     }
@@ -107,14 +107,14 @@ import Verdicts
         let verdict = try self.judge(
             Self.sample + Self.faults([Self.seen, Self.seen]) + note + "\n"
         )
-        #expect(verdict.course.faults.map(\.tookEffect) == [true, false])
+        #expect(verdict.analysis.faults.map(\.tookEffect) == [true, false])
         expectWording([verdict.sentence])
         #expect(verdict.remarks == ["It was late."])
     }
 
     @Test func `an operation that had nothing to do is named and not counted`() throws {
         let skipped = #""probe":"during passed n1: was the leader already","mark":"skipped""#
-        func judgeMoves(_ probes: String...) throws -> Judgement {
+        func judgeMoves(_ probes: String...) throws -> RunEvaluation {
             try self.judge(
                 Self.sample + Self.faults(probes).replacing("isolate", with: "move-leader")
             )
@@ -201,11 +201,11 @@ import Verdicts
     }
 
     /// The sample, with more events.
-    private func judge(adding events: [LabEvent]) throws -> Judgement {
+    private func judge(adding events: [LabEvent]) throws -> RunEvaluation {
         var history = try HistoryReader.read(Array(Self.sample.utf8))
         history.events += events
         let held = try #require(Expectations.recorded(in: history)).expectations
-        return Judgement(of: history, held: held)
+        return RunEvaluation(of: history, held: held)
     }
 
     @Test(arguments: [Undecided.Reason.noRecovery, .faultNotHealed])
@@ -315,7 +315,7 @@ import Verdicts
 
             """
         let verdict = try self.judge(text)
-        let (history, isOlder) = (verdict.course.history, version == 4)
+        let (history, isOlder) = (verdict.analysis.history, version == 4)
         #expect(
             history.events(of: MemberStateEvent.self).first?.event.signal == (isOlder ? 11 : nil)
         )

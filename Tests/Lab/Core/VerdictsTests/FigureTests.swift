@@ -14,7 +14,7 @@ private typealias Run = TimedRun
         var run = Run { time, _ in (8_000..<16_000).contains(time) ? .timeout : .write() }
         try run.fault("kill n2", ["n2"], 2_000..<2_500)
         try run.fault("slow n1 n2 1ms", ["n1>n2"], 12_000..<13_000)
-        #expect(run.gaps == [8_001] && run.course.writes.outages.map(\.fault) == [nil])
+        #expect(run.gaps == [8_001] && run.analysis.writes.outages.map(\.fault) == [nil])
         let result = try run.result("writeOutage=4s")
         #expect(result.status == .violated && result.evidence == "600 writes, 1 outage")
     }
@@ -30,9 +30,9 @@ private typealias Run = TimedRun
         try run.fault("kill n1", ["n1"], 1_000..<13_000)
         for time: Int64 in [3_000, 5_000] { try run.fault("pause n2", ["n2"], time..<time + 100) }
         run.leads("n2", 3, at: 7_000)
-        let course = run.course
-        #expect(course.outages.map { $0.vacancy != nil } == [false, true, false, false])
-        #expect(course.outages.map(\.writeOutage?.gap) == [0, 6_001 * Run.millisecond, 0, 0])
+        let analysis = run.analysis
+        #expect(analysis.outages.map { $0.vacancy != nil } == [false, true, false, false])
+        #expect(analysis.outages.map(\.writeOutage?.gap) == [0, 6_001 * Run.millisecond, 0, 0])
         #expect(try run.result("writeOutage=3s").observed.description == "5.8 s")
         #expect(try run.result("newLeaderWithin.p50=9s").evidence == "1 election")
     }
@@ -48,8 +48,8 @@ private typealias Run = TimedRun
             2_000..<9_000
         )
         run.leads("n2", 3, at: 5_000)
-        #expect(run.course.elections.map(\.length) == [50 * Run.millisecond])
-        #expect(run.course.writes.outages.contains { $0.length >= 3_000 * Run.millisecond })
+        #expect(run.analysis.elections.map(\.length) == [50 * Run.millisecond])
+        #expect(run.analysis.writes.outages.contains { $0.length >= 3_000 * Run.millisecond })
     }
 
     @Test func `empty deletes neither end an outage nor create one`() {
@@ -99,7 +99,7 @@ private typealias Run = TimedRun
                 ? .write() : time % 600 == 40 ? .timeout : .unsent
         }
         try run.fault("isolate n3", ["n3>n1", "n3>n2"], 6_000..<12_000)
-        let total = run.course.outages[0].failedRequests.total
+        let total = run.analysis.outages[0].failedRequests.total
         #expect(total.failed == 10 && total.requests == 210 && total.text == "33.3%")
     }
 
@@ -131,7 +131,7 @@ private typealias Run = TimedRun
         }
         try run.fault("isolate n3", ["n3>n1", "n3>n2"], 6_000..<12_000)
         #expect(run.gaps == [])
-        let failed = run.course.outages[0].failedRequests
+        let failed = run.analysis.outages[0].failedRequests
         #expect(
             failed.total.text == "33.3%"
                 && failed.members.mapValues(\.share) == ["n1": 0, "n2": 0, "n3": 1]
@@ -151,7 +151,7 @@ private typealias Run = TimedRun
             )
         }
         run.event("phase", [("name", "recovery")], at: 20_000)
-        #expect(run.course.program.longestGap?.length == 18_000 * Run.millisecond)
+        #expect(run.analysis.program.longestGap?.length == 18_000 * Run.millisecond)
     }
 
     @Test(arguments: [130, 900])
@@ -193,7 +193,8 @@ private typealias Run = TimedRun
         var run = Run { time, _ in (2_000..<8_000).contains(time) ? .timeout : .write() }
         try run.fault("pause n1", ["n1"], 2_000..<8_000)
         #expect(
-            run.course.elections.isEmpty && run.course.outages[0].leadership == .kept(member: "n1")
+            run.analysis.elections.isEmpty
+                && run.analysis.outages[0].leadership == .kept(member: "n1")
         )
         for limit in ["newLeaderWithin=2s", "newLeaderWithin.p50=2s"] {
             #expect(try run.result(limit).status == .violated)
@@ -207,7 +208,7 @@ private typealias Run = TimedRun
         }
         run.leads("", 2, at: 2_000)
         run.leads("n2", 3, at: 9_020)
-        #expect(try #require(run.course.elections.first).length <= 60 * Run.millisecond)
+        #expect(try #require(run.analysis.elections.first).length <= 60 * Run.millisecond)
     }
 
     @Test func `a member that died by itself is named, and excludes no time`()
@@ -222,10 +223,10 @@ private typealias Run = TimedRun
         try run.fault("kill n3", ["n3"], 9_000..<14_000)
         run.event("caughtUp", [("member", "n3")], at: 14_500)
         #expect(try run.result("writeOutage=4s").status == .violated)
-        let judgement = Judgement(course: run.course, outcome: CheckOutcome())
-        #expect(run.course.exits.map(\.process) == ["n2"])
-        expectWording([judgement.sentence])
-        #expect(Assessment(of: judgement).events[0].redundancy == .notObserved)
+        let evaluation = RunEvaluation(analysis: run.analysis, outcome: CheckOutcome())
+        #expect(run.analysis.exits.map(\.process) == ["n2"])
+        expectWording([evaluation.sentence])
+        #expect(RunOverview(of: evaluation).events[0].redundancy == .notObserved)
     }
 
     @Test func `a stop from outside the lab is named, and ends with the next start`() throws {
@@ -238,7 +239,7 @@ private typealias Run = TimedRun
             )
         }
         try run.fault("kill n3", ["n3"], 9_000..<14_000)
-        #expect(run.course.exits.map(\.process) == ["n2"])
+        #expect(run.analysis.exits.map(\.process) == ["n2"])
         #expect(try run.result("writeOutage=4s").status == .violated)
     }
 
@@ -248,7 +249,7 @@ private typealias Run = TimedRun
             try run.fault("pause n1", ["n1"], time..<time + 300)
         }
         try run.fault("kill n1", ["n1"], 12_000..<19_000)
-        #expect(run.course.vacancies.count == 4)
+        #expect(run.analysis.vacancies.count == 4)
         run.leads("n2", 3, at: 15_000)
         #expect(try run.result("newLeaderWithin.p50=1s").status == .violated)
     }
@@ -282,7 +283,7 @@ private typealias Run = TimedRun
             return isStalled || isAway ? .timeout : .write()
         }
         try run.fault("pause n3", ["n3"], 2_000..<4_000)
-        #expect(run.course.writes.outages.map(\.fault) == [0, nil])
+        #expect(run.analysis.writes.outages.map(\.fault) == [0, nil])
     }
 
     @Test(arguments: ["kill @all", "pause @all", "power-loss @all"], [Int64(10), 200])
@@ -295,7 +296,7 @@ private typealias Run = TimedRun
         try run.fault("empty-disk n3", ["n3"], 2_000..<4_000)
         try run.fault(fault, ["n1", "n2", "n3"], 4_000 + lag..<6_000)
         // After more than the resolution, the outage had begun without it.
-        #expect(run.course.writes.outages.map(\.fault) == [lag < 100 ? 1 : 0])
+        #expect(run.analysis.writes.outages.map(\.fault) == [lag < 100 ? 1 : 0])
     }
 
     @Test func `a fault counts failed requests until an outage with another cause ends`() throws {
@@ -304,7 +305,7 @@ private typealias Run = TimedRun
         try run.fault("kill n2", ["n2"], 3_000..<4_000)
         try run.fault("pause n3", ["n3"], 8_000..<8_500)
         // One request every 20 ms, from its start until the next fault.
-        #expect(run.course.outages[1].failedRequests.total.failed == 250)
+        #expect(run.analysis.outages[1].failedRequests.total.failed == 250)
     }
 
     @Test func `requests that hang until the end of the load fail their share`() throws {
@@ -314,7 +315,7 @@ private typealias Run = TimedRun
             run.request(.silence(5_000), to: member, at: 15_000 * Run.millisecond)
         }
         run.event("loadEnd", [], at: 20_000)
-        #expect(abs(run.course.failedRequests.total.share - 0.25) < 0.01)
+        #expect(abs(run.analysis.failedRequests.total.share - 0.25) < 0.01)
     }
 
     @Test(arguments: [false, true])
@@ -330,7 +331,7 @@ private typealias Run = TimedRun
         var run = Run { time, _ in (2_000..<3_000).contains(time) ? .timeout : .write() }
         try run.fault("kill n3", ["n3"], 2_000..<12_000)
         try run.fault("cut n3 n2", ["n3>n2"], 3_000..<11_000)
-        let row = run.course.outages[0]
+        let row = run.analysis.outages[0]
         #expect(abs(row.failedRequests.application.share - 0.1) < 0.01 && row.sharesFailures)
     }
 
@@ -341,8 +342,10 @@ private typealias Run = TimedRun
             [("member", "n2"), ("state", "paused"), ("external", "yes")],
             at: 4_000
         )
-        let assessment = Assessment(of: Judgement(course: run.course, outcome: CheckOutcome()))
-        #expect(assessment.findings.map(\.kind) == [.externalPause])
+        let overview = RunOverview(
+            of: RunEvaluation(analysis: run.analysis, outcome: CheckOutcome())
+        )
+        #expect(overview.findings.map(\.kind) == [.externalPause])
     }
 
     @Test func `a pause that a restart ended excuses no later outage`() throws {
@@ -392,7 +395,7 @@ private typealias Run = TimedRun
                 ? .error(errors[member - 1]) : .write()
         }
         try run.fault("slow n1 n2 1ms", ["n1>n2"], 6_000..<12_000)
-        #expect(run.course.outages[0].failedRequests.application.text == share)
+        #expect(run.analysis.outages[0].failedRequests.application.text == share)
     }
 
     @Test(arguments: [
@@ -407,7 +410,7 @@ private typealias Run = TimedRun
         var run = Run { time, member in member == 3 && time > 1_000 ? .error(error) : .write() }
         run.history.header = [.init("clientTimeout", "\(timeout * 1_000_000_000)")]
         try run.fault("slow n1 n2 1ms", ["n1>n2"], 6_000..<12_000)
-        #expect(run.course.outages[0].failedRequests.application.text == share)
+        #expect(run.analysis.outages[0].failedRequests.application.text == share)
     }
 
     /// For half a second reads end with "leader changed", and later ones wait until `resumes`.
@@ -433,7 +436,7 @@ private typealias Run = TimedRun
                 run.history.complete(id, with: answer, at: end)
             }
         }
-        #expect(abs(run.course.failedRequests.application.share - share) < 0.001)
+        #expect(abs(run.analysis.failedRequests.application.share - share) < 0.001)
     }
 
     @Test(arguments: [3, 5])
@@ -447,7 +450,7 @@ private typealias Run = TimedRun
         try run.fault("kill n1", ["n1"], 4_000..<9_000)
         run.leads("n2", 2, at: 6_000)
         run.leads("n2", term, at: 6_050)
-        #expect(run.course.elections.map(\.term) == [Int64(term)])
+        #expect(run.analysis.elections.map(\.term) == [Int64(term)])
     }
 
     @Test func `a row has all failed requests of its time, and only its own new terms`() throws {
@@ -457,9 +460,9 @@ private typealias Run = TimedRun
         try run.fault("slow n1 n2 5ms", ["n1>n2"], 1_000..<8_000)
         try run.fault("kill @all", ["n1", "n2", "n3"], 4_000..<6_000)
         run.leads("n2", 3, at: 6_500)
-        #expect(run.course.outages.map(\.failedRequests.application.text) == ["35.7%", "99.2%"])
-        #expect(run.course.outages.map(\.otherFaults) == [[1], [0]])
-        #expect(run.course.outages.map(\.termsBurnt) == [0, 1])
+        #expect(run.analysis.outages.map(\.failedRequests.application.text) == ["35.7%", "99.2%"])
+        #expect(run.analysis.outages.map(\.otherFaults) == [[1], [0]])
+        #expect(run.analysis.outages.map(\.termsBurnt) == [0, 1])
     }
 
     @Test(
@@ -479,7 +482,9 @@ private typealias Run = TimedRun
         ] {
             run.event("component", [("component", "cm"), ("change", change)], at: time)
         }
-        let assessment = Assessment(of: Judgement(course: run.course, outcome: CheckOutcome()))
-        #expect(assessment.findings.map(\.kind.rawValue) == findings)
+        let overview = RunOverview(
+            of: RunEvaluation(analysis: run.analysis, outcome: CheckOutcome())
+        )
+        #expect(overview.findings.map(\.kind.rawValue) == findings)
     }
 }

@@ -81,10 +81,10 @@ import Verdicts
             try self.send("put", error: error, label: History.probeLabel)
         }
 
-        func judgement(
+        func evaluation(
             finding: PropertyEvent.Finding? = .checked,
             writeOutage: Int64? = nil
-        ) -> Judgement {
+        ) -> RunEvaluation {
             var script = self
             if let finding { script.record(PropertyEvent("kept", finding)) }
             script.record(CheckerEvent(failure: nil))
@@ -92,11 +92,11 @@ import Verdicts
             (expectations.agreement, expectations.linearizable) = (false, false)
             (expectations.lostAcks, expectations.progress) = (nil, true)
             expectations.writeOutage = writeOutage
-            return Judgement(of: script.history, held: expectations)
+            return RunEvaluation(of: script.history, held: expectations)
         }
 
         func progress() throws -> ExpectationResult {
-            try #require(self.judgement().results.first { $0.name == .progress })
+            try #require(self.evaluation().results.first { $0.name == .progress })
         }
     }
 
@@ -139,9 +139,9 @@ import Verdicts
         script.record(RunPhase.recovery)
         script.record(RunPhase.final)
         try script.proveProgress()
-        let judgement = script.judgement(writeOutage: 1)
-        try #require(judgement.results.first { $0.name == .writeOutage }?.status == .inconclusive)
-        #expect(judgement.remarks.contains { $0.hasPrefix("Next: remove the cause") })
+        let evaluation = script.evaluation(writeOutage: 1)
+        try #require(evaluation.results.first { $0.name == .writeOutage }?.status == .inconclusive)
+        #expect(evaluation.remarks.contains { $0.hasPrefix("Next: remove the cause") })
     }
 
     @Test func `a kind has recovered if it succeeds in the lab's last requests`() throws {
@@ -201,7 +201,7 @@ import Verdicts
         var script = Script()
         try script.sendToBoth("put")
         try script.proveProgress()
-        let line = try script.progress().line(script.judgement().scope)
+        let line = try script.progress().line(script.evaluation().scope)
         #expect(line.hasSuffix("The service worked again after the faults (1 client)."))
         script.record(FinalCatchUpEvent(members: ["db1", "db2"]))
         #expect(try script.progress().evidence == "1 client, 2 members caught up")
@@ -225,16 +225,16 @@ import Verdicts
         try script.proveProgress()
         try script.send("list", label: History.finalLabel)
         try script.send("list", to: "db2", error: "sealed", label: History.finalLabel)
-        let judgement = script.judgement(finding: .violated)
-        #expect(judgement.status == status)
-        #expect(judgement.sentence.contains("logs/db2.log") == (status == .inconclusive))
+        let evaluation = script.evaluation(finding: .violated)
+        #expect(evaluation.status == status)
+        #expect(evaluation.sentence.contains("logs/db2.log") == (status == .inconclusive))
     }
 
     @Test func `no claim counts if the run ended before it asked every member`() throws {
         var script = try Self.healed()
         try script.proveProgress()
         try script.send("list", label: History.finalLabel)
-        #expect(script.judgement(finding: .violated).undecided.map(\.reason) == [.noFinalRead])
+        #expect(script.evaluation(finding: .violated).undecided.map(\.reason) == [.noFinalRead])
     }
 
     @Test(arguments: [true, false])
@@ -261,16 +261,16 @@ import Verdicts
         for member in ["db1", "db2"] {
             try script.send("list", to: member, error: "sealed", label: History.finalLabel)
         }
-        let judgement = script.judgement(finding: nil)
-        #expect(judgement.undecided.map(\.reason) == [.noFinalRead])
-        #expect(judgement.sentence.contains("\"sealed\""))
+        let evaluation = script.evaluation(finding: nil)
+        #expect(evaluation.undecided.map(\.reason) == [.noFinalRead])
+        #expect(evaluation.sentence.contains("\"sealed\""))
     }
 
     @Test(arguments: [0, 1])
     func `another checker is advised only if the run has its final answers`(finals: Int) throws {
         var script = try Self.healed()
         script.history.header.append(.init("finalRequests", "\(finals)"))
-        let doubts = Judgement(of: script.history, held: Expectations()).undecided
+        let doubts = RunEvaluation(of: script.history, held: Expectations()).undecided
         #expect(doubts.contains { $0.sentence.contains("--checker") } == (finals == 0))
     }
 }

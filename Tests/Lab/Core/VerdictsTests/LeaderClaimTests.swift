@@ -68,25 +68,25 @@ import Verdicts
     }
 
     private func overlapStatus(limit: Int64) -> RunStatus? {
-        self.judgement(limit: limit).results.first { $0.name == .leaderOverlap }?.status
+        self.evaluation(limit: limit).results.first { $0.name == .leaderOverlap }?.status
     }
 
-    private func judgement(limit: Int64? = nil) -> Judgement {
+    private func evaluation(limit: Int64? = nil) -> RunEvaluation {
         var expectations = Expectations()
         expectations.leaderOverlap = limit.map { $0 * Self.millisecond }
-        return Judgement(of: self.history, held: expectations)
+        return RunEvaluation(of: self.history, held: expectations)
     }
 
     @Test mutating func `an overlap is a remark, unless an expectation limits it`() {
         self.claim("db1", term: 1, 0...4_000)
         self.claim("db2", term: 2, 2_990...6_000)
         #expect(
-            self.judgement().remarks.contains(
+            self.evaluation().remarks.contains(
                 "db1 (term 1) and db2 (term 2) both claimed to lead for at least 1.00 s from 3.000 s."
             )
         )
         #expect(
-            [nil, 2_000, 500].map { self.judgement(limit: $0).status == .violated } == [
+            [nil, 2_000, 500].map { self.evaluation(limit: $0).status == .violated } == [
                 false, false, true,
             ]
         )
@@ -100,7 +100,7 @@ import Verdicts
     ) {
         self.claim("db1", 0...4_000)
         self.claim("other", time...time, service: service)
-        #expect(self.judgement().course.claims.overlaps.count == count)
+        #expect(self.evaluation().analysis.claims.overlaps.count == count)
     }
 
     @Test(arguments: [
@@ -126,7 +126,7 @@ import Verdicts
         )
         self.history.events.append(FaultStateEvent(fault, origin: 0).event(at: time))
         self.claim("db2", term: 7, 9_000...10_000)
-        #expect(self.judgement().explanations.map(\.member) == (isViolated ? ["db2"] : []))
+        #expect(self.evaluation().explanations.map(\.member) == (isViolated ? ["db2"] : []))
     }
 
     @Test(arguments: [(3_000...4_000, 1), (6_000...7_000, 0)] as [(ClosedRange<Int64>, Int)])
@@ -154,7 +154,7 @@ import Verdicts
         ]
         self.claim("db1", 0...10_000)
         self.claim("db2", time)
-        #expect(self.judgement().course.claims.overlaps.count == overlaps)
+        #expect(self.evaluation().analysis.claims.overlaps.count == overlaps)
     }
 
     @Test mutating func `a replacement that failed before the removal excuses no claim`() throws {
@@ -171,13 +171,13 @@ import Verdicts
         ]
         self.claim("db1", 0...10_000)
         self.claim("db2", 3_000...4_000)
-        #expect(self.judgement().course.claims.overlaps.count == 1)
+        #expect(self.evaluation().analysis.claims.overlaps.count == 1)
     }
 
     @Test mutating func `a violated limit states its overlap once`() {
         self.claim("db1", term: 1, 0...4_000)
         self.claim("db2", term: 2, 2_990...6_000)
-        let verdict = self.judgement(limit: 0)
+        let verdict = self.evaluation(limit: 0)
         #expect(verdict.evidence.contains("both claimed"))
         #expect(!verdict.remarks.contains(verdict.evidence))
     }
@@ -203,7 +203,7 @@ import Verdicts
             guard (2_000...6_000).contains(time) else { return .follows }
             return time % 1_000 == 600 ? .failed : .leads(term: nil)
         }
-        let all = self.judgement().course.claims.overlapBounds
+        let all = self.evaluation().analysis.claims.overlapBounds
         let bounds = try #require(all.first)
         #expect(all.count == 1 && bounds.isWidenedByFailedPoll)
         #expect([bounds.least, bounds.most].map { $0 / Self.millisecond } == [590, 4_410])
@@ -249,16 +249,16 @@ import Verdicts
             let leads = (1_300...2_500).contains(time) || claimsAgain && time > 6_000
             return leads ? .leads(term: 1) : .follows
         }
-        let verdict = self.judgement()
+        let verdict = self.evaluation()
         #expect(verdict.outcome.violations.map(\.kind) == (claimsAgain ? [.twoLeaders] : []))
-        #expect(verdict.course.claims.overlaps.count == (claimsAgain ? 1 : 0))
+        #expect(verdict.analysis.claims.overlaps.count == (claimsAgain ? 1 : 0))
     }
 
     @Test mutating func `the term of etcd's status alone proves no second leader`() {
         self.history.header = []
         self.claim("n1", term: 2, 0...1_000, service: "")
         self.claim("n2", term: 2, 2_000...3_000, service: "")
-        #expect(self.judgement().outcome.violations == [])
+        #expect(self.evaluation().outcome.violations == [])
     }
 
     @Test func `a failed role command does not show that its member was no leader`() {
@@ -280,7 +280,7 @@ import Verdicts
             (5_000...40_000).contains($0) ? .leads(term: 7) : .follows
         }
         #expect(
-            self.judgement().outcome.violations.map(\.kind) == (hasFollowed ? [.twoLeaders] : [])
+            self.evaluation().outcome.violations.map(\.kind) == (hasFollowed ? [.twoLeaders] : [])
         )
         #expect(self.overlapStatus(limit: 1_000) == .violated)
     }
@@ -305,7 +305,7 @@ import Verdicts
         }
         var expectations = Expectations()
         expectations.elections = 0
-        let results = Judgement(of: self.history, held: expectations).results
+        let results = RunEvaluation(of: self.history, held: expectations).results
         #expect(results.first { $0.name == .elections }?.status == .inconclusive)
     }
 }

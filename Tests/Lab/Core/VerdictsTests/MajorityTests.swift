@@ -73,29 +73,29 @@ private struct Kills {
     }
 
     /// The run, held to nothing but quick leaders and short outages.
-    var judgement: Judgement {
+    var evaluation: RunEvaluation {
         var expectations = Expectations()
         expectations.linearizable = false
         expectations.lostAcks = nil
         expectations.agreement = false
         expectations.newLeaderWithin = Self.second
         expectations.writeOutage = Self.second
-        return Judgement(of: self.history, held: expectations)
+        return RunEvaluation(of: self.history, held: expectations)
     }
 }
 
 @Suite struct MajorityTests {
     @Test func `a fault that had to wait for a leader has hit that one`() {
-        let outage = Kills(3, waits: true).judgement.course.outages[1]
+        let outage = Kills(3, waits: true).evaluation.analysis.outages[1]
         #expect(outage.timedLeadership == .changed(after: Kills.second / 5, member: "n3", term: 4))
     }
 
     @Test func `a store is not blamed for having no leader while a majority is down`() {
-        let judgement = Kills(3).judgement
-        #expect(judgement.status == .holds, "\(judgement.sentence) \(judgement.evidence)")
-        #expect(judgement.course.majority.gaps.map(\.lowerBound) == [3 * Kills.second])
-        #expect(judgement.course.outages.last?.timedLeadership == .lost(after: 0))
-        let longest = judgement.course.outages.compactMap { $0.writeOutage?.length }.max()
+        let evaluation = Kills(3).evaluation
+        #expect(evaluation.status == .holds, "\(evaluation.sentence) \(evaluation.evidence)")
+        #expect(evaluation.analysis.majority.gaps.map(\.lowerBound) == [3 * Kills.second])
+        #expect(evaluation.analysis.outages.last?.timedLeadership == .lost(after: 0))
+        let longest = evaluation.analysis.outages.compactMap { $0.writeOutage?.length }.max()
         #expect(longest.map { $0 < Kills.second / 2 } == true)
     }
 
@@ -110,12 +110,12 @@ private struct Kills {
         )
         var history = Kills(0).history
         history.events += record.events
-        #expect(RunCourse(of: history).majority.gaps == [Kills.second..<10 * Kills.second])
+        #expect(RunAnalysis(of: history).majority.gaps == [Kills.second..<10 * Kills.second])
     }
 
     @Test func `a majority is one of those who have a vote then`() {
         var history = Kills(2).history
-        #expect(RunCourse(of: history).majority.gaps.isEmpty)
+        #expect(RunAnalysis(of: history).majority.gaps.isEmpty)
         for (second, members) in [(Int64(0), "n1,n2,n3"), (9, "n3,n4,n5")] {
             let event = LabEvent(
                 time: second * Kills.second,
@@ -125,19 +125,19 @@ private struct Kills {
             history.events.append(event)
         }
         let expected = [2 * Kills.second..<9 * Kills.second]
-        #expect(RunCourse(of: history).majority.gaps == expected)
+        #expect(RunAnalysis(of: history).majority.gaps == expected)
     }
 
     @Test func `a store that elects nobody although three of five run is blamed`() {
-        let judgement = Kills(2).judgement
-        #expect(judgement.course.majority.gaps.isEmpty)
-        #expect(judgement.results.map(\.status) == [.violated, .violated])
-        for result in judgement.results {
+        let evaluation = Kills(2).evaluation
+        #expect(evaluation.analysis.majority.gaps.isEmpty)
+        #expect(evaluation.results.map(\.status) == [.violated, .violated])
+        for result in evaluation.results {
             #expect(result.sentence.split(separator: " ").count <= 25)
             let isExact = result.sentence.contains { $0.isNumber }
             #expect(!isExact, "\(result.sentence)")
         }
-        expectWording([judgement.sentence, judgement.evidence])
+        expectWording([evaluation.sentence, evaluation.evidence])
 
     }
 
@@ -147,7 +147,7 @@ private struct Kills {
         var expectations = Expectations.unspoken
         expectations.writeOutage = Kills.second / 20
         func status() -> RunStatus? {
-            Judgement(of: history, held: expectations).results.last?.status
+            RunEvaluation(of: history, held: expectations).results.last?.status
         }
         #expect(status() == .violated)
         for (second, expected) in [(Int64(1), RunStatus.violated), (2, .inconclusive)] {
@@ -208,13 +208,15 @@ private struct Kills {
         expectWording([Self.sentence(history)], "partitioned")
         var expectations = Expectations.unspoken
         expectations.operationsMin = 100
-        let judgement = Judgement(of: history, held: expectations)
-        expectWording([judgement.evidence], "evidence")
-        #expect(judgement.remarks.contains { $0.hasPrefix("etcd allows stale serializable reads") })
-        #expect(judgement.doubts == [], "a violation needs no minimum of operations")
+        let evaluation = RunEvaluation(of: history, held: expectations)
+        expectWording([evaluation.evidence], "evidence")
+        #expect(
+            evaluation.remarks.contains { $0.hasPrefix("etcd allows stale serializable reads") }
+        )
+        #expect(evaluation.doubts == [], "a violation needs no minimum of operations")
     }
 
     private static func sentence(_ history: History) -> String {
-        Judgement(of: history, held: .unspoken).sentence
+        RunEvaluation(of: history, held: .unspoken).sentence
     }
 }

@@ -21,7 +21,7 @@ import Verdicts
         probes: [ProbeResult] = [],
         revertedAt: Int64? = nil,
         _ change: (inout MemberCrash) -> Void = { _ in }
-    ) throws -> Judgement {
+    ) throws -> RunEvaluation {
         let fault = try Fault(parsing: fault)
         var record = FaultRecord(
             id: 1,
@@ -55,7 +55,7 @@ import Verdicts
                 FaultStateEvent(record, origin: 0).event(at: 20 * Self.second),
                 crash.event(at: life.upperBound * Self.second),
             ]
-        return Judgement(of: history, held: .unspoken)
+        return RunEvaluation(of: history, held: .unspoken)
     }
 
     @Test(

@@ -343,9 +343,9 @@ struct ModelRun {
     }
 
     /// The verdict after a final read.
-    var judgement: Judgement {
+    var evaluation: RunEvaluation {
         var run = self
         run.send(run.listing(), label: "final")
-        return Judgement(of: run.history, held: Self.expectations)
+        return RunEvaluation(of: run.history, held: Self.expectations)
     }
 }

@@ -15,23 +15,23 @@ import Verdicts
         self.text = try String(contentsOf: file, encoding: .utf8)
     }
 
-    private func judgement(of text: String) throws -> Judgement {
+    private func evaluation(of text: String) throws -> RunEvaluation {
         let history = try HistoryReader.read(Array(text.utf8))
         let expectations = try #require(Expectations.recorded(in: history)).expectations
-        return Judgement(of: history, held: expectations)
+        return RunEvaluation(of: history, held: expectations)
     }
 
     @Test func `its verdict needs no checker`() throws {
-        let judgement = try self.judgement(of: self.text)
-        #expect(judgement.outcome.violations.map(\.witness) == [[1, 3, 4]])
+        let evaluation = try self.evaluation(of: self.text)
+        #expect(evaluation.outcome.violations.map(\.witness) == [[1, 3, 4]])
         #expect(
-            judgement.results.map(\.name.description) == [
+            evaluation.results.map(\.name.description) == [
                 "checker:kept", "checker:once", "progress",
             ]
         )
-        #expect(judgement.results.map(\.status) == [.violated, .holds, .holds])
+        #expect(evaluation.results.map(\.status) == [.violated, .holds, .holds])
         // The lab's own requests are not among them.
-        #expect(judgement.course.workloadWrites == 6)
+        #expect(evaluation.analysis.workloadWrites == 6)
     }
 
     @Test(arguments: [
@@ -44,8 +44,8 @@ import Verdicts
         _ new: String,
         _ reason: Undecided.Reason
     ) throws {
-        let judgement = try self.judgement(of: self.text.replacing(old, with: new))
-        #expect(judgement.status == .inconclusive)
-        #expect(judgement.undecided.map(\.reason) == [reason])
+        let evaluation = try self.evaluation(of: self.text.replacing(old, with: new))
+        #expect(evaluation.status == .inconclusive)
+        #expect(evaluation.undecided.map(\.reason) == [reason])
     }
 }

@@ -45,7 +45,9 @@ import Verdicts
             var expectations = Expectations()
             expectations.isolation = level
             expectations.lostAcks = 1
-            return Judgement(of: self.history, held: expectations).outcome.violations.map(\.name)
+            return RunEvaluation(of: self.history, held: expectations).outcome.violations.map(
+                \.name
+            )
         }
 
         var unsettledKeys: [Symbol] { self.history.model.unsettledKeys(in: self.history) }

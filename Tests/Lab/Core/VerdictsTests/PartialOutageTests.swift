@@ -15,7 +15,7 @@ import Verdicts
     private static let millisecond = TimedRun.millisecond
 
     /// `b` goes through db1, and `a` through `member`.
-    private func course(failing: [String: Range<Int64>], member: String = "db1") -> RunCourse {
+    private func analysis(failing: [String: Range<Int64>], member: String = "db1") -> RunAnalysis {
         let adds = stride(from: Int64(0), to: 10_000, by: 20).map { time in
             let key = time.isMultiple(of: 40) ? "a" : "b"
             return Add(
@@ -25,10 +25,10 @@ import Verdicts
                 fails: failing[key, default: 0..<0].contains(time)
             )
         }
-        return self.course(of: adds)
+        return self.analysis(of: adds)
     }
 
-    private func course(of adds: [Add]) -> RunCourse {
+    private func analysis(of adds: [Add]) -> RunAnalysis {
         var history = History()
         history.header = [.init("system", "toy"), .init("workload", "set")]
         for add in adds {
@@ -51,19 +51,19 @@ import Verdicts
                 history.complete(id, with: ValueAnswer(matched: true), at: end)
             }
         }
-        return RunCourse(of: history)
+        return RunAnalysis(of: history)
     }
 
-    private func results(of course: RunCourse) -> [RunStatus] {
+    private func results(of analysis: RunAnalysis) -> [RunStatus] {
         [500, 2_000, 4_000].map {
-            TimeLimit(subject: .writeOutage, limit: $0 * Self.millisecond).check(course).status
+            TimeLimit(subject: .writeOutage, limit: $0 * Self.millisecond).check(analysis).status
         }
     }
 
     @Test func `the outage of one key is unknown time`() {
-        let alone = self.course(failing: ["a": 2_000..<5_000])
+        let alone = self.analysis(failing: ["a": 2_000..<5_000])
         #expect(self.results(of: alone) == [.inconclusive, .inconclusive, .holds])
-        let afterAll = self.course(failing: ["a": 2_000..<5_500, "b": 2_000..<3_000])
+        let afterAll = self.analysis(failing: ["a": 2_000..<5_500, "b": 2_000..<3_000])
         #expect(self.results(of: afterAll) == [.violated, .inconclusive, .holds])
         #expect(
             afterAll.writes.outages.map { $0.length(because: .someKeys) / (100 * Self.millisecond) }
@@ -81,7 +81,7 @@ import Verdicts
             adds.append(Add(key: key, time: time..<end, fails: hangs))
             time = end + 19
         }
-        #expect(self.results(of: self.course(of: adds)).suffix(2) == [.inconclusive, .holds])
+        #expect(self.results(of: self.analysis(of: adds)).suffix(2) == [.inconclusive, .holds])
     }
 
     @Test func `one member's answer after the load ends no outage`() {
@@ -89,16 +89,16 @@ import Verdicts
             Add(key: "a", time: $0..<$0 + 1)
         }
         adds.append(Add(key: "a", time: 990..<1_300, member: "db2"))
-        #expect(self.course(of: adds).writes.outages.isEmpty)
+        #expect(self.analysis(of: adds).writes.outages.isEmpty)
     }
 
     @Test func `the outage of all keys is known`() {
-        let course = self.course(failing: ["a": 2_000..<5_200, "b": 2_000..<5_000])
-        #expect(self.results(of: course) == [.violated, .violated, .holds])
-        #expect(course.writes.outages.map(\.unknown) == [[]])
+        let analysis = self.analysis(failing: ["a": 2_000..<5_200, "b": 2_000..<5_000])
+        #expect(self.results(of: analysis) == [.violated, .violated, .holds])
+        #expect(analysis.writes.outages.map(\.unknown) == [[]])
     }
 
     @Test func `the failures of one member are no outage`() {
-        #expect(self.course(failing: ["a": 2_000..<5_000], member: "db2").writes.outages.isEmpty)
+        #expect(self.analysis(failing: ["a": 2_000..<5_000], member: "db2").writes.outages.isEmpty)
     }
 }

@@ -153,8 +153,8 @@ private struct RandomRun {
         // Seed 1558 repeats a rolled-back deletion at the same revision.
         for seed in Array(UInt64(1)...150) + [1_558] {
             let random = RandomRun(seed: seed)
-            let verdict = random.run.judgement
-            let history = verdict.course.history
+            let verdict = random.run.evaluation
+            let history = verdict.analysis.history
             let hasIdleWatches = !history.watches.isEmpty && history.watchEvents.isEmpty
             #expect(
                 hasIdleWatches
@@ -191,7 +191,7 @@ private struct RandomRun {
             var random = SeededRandom(seed: seed)
             let position = random.below(run.history.keyValues.count)
             run.history.keyValues[position].value = run.history.symbols.intern("wrong")
-            let verdict = run.judgement
+            let verdict = run.evaluation
             #expect(verdict.status == .violated, "seed \(seed): \(verdict.sentence)")
             let witness = verdict.outcome.violations.flatMap(\.witness)
             #expect(witness.allSatisfy { $0 < verdict.checks.sweep.operations }, "seed \(seed)")

@@ -37,7 +37,7 @@ import Verdicts
         var run = try self.run(back: 9_000)
         try run.fault("slow n1 n2 1ms", ["n1>n2"], 6_000..<6_500)
         #expect(try self.results(run, "1s", "3s", "6s") == [.violated, .inconclusive, .holds])
-        #expect(run.course.outages[0].recoveryTime == nil)
+        #expect(run.analysis.outages[0].recoveryTime == nil)
     }
 
     @Test func `a replica that refuses clients by design violates no limit`() throws {
@@ -62,7 +62,7 @@ import Verdicts
                 ? .write() : member == 1 && time < 4_200 || time > 9_000 ? .error("busy") : .unsent
         }
         try run.fault("slow n1 n2 1ms", ["c1>c2"], 2_000..<4_000)
-        #expect(run.course.outages[0].disruption.upperBound > 19_000 * TimedRun.millisecond)
+        #expect(run.analysis.outages[0].disruption.upperBound > 19_000 * TimedRun.millisecond)
     }
 
     @Test func `a member that crashes while nobody asks it may have recovered before`() throws {
@@ -134,7 +134,7 @@ import Verdicts
         run.event("phase", [("name", "recovery")], at: 3_990)
         #expect(
             try !run.result("recoveryWithin=1s").isApplicable
-                && run.course.outages[0].recoveryTime != nil
+                && run.analysis.outages[0].recoveryTime != nil
         )
     }
 
@@ -209,7 +209,7 @@ import Verdicts
         run.history.events.sort { $0.time < $1.time }
         #expect(try run.result("writeOutage=6s").status == .violated)
         #expect(try self.results(run, "5s", "1m") == [.violated, .inconclusive])
-        #expect(run.course.outages[0].recoveryTime == nil)
+        #expect(run.analysis.outages[0].recoveryTime == nil)
     }
 
     @Test func `elections are counted, and a pause of the leader is none`() throws {

@@ -42,7 +42,7 @@ import Timelines
             [("member", "n1"), ("term", "3"), ("systemTerm", "\(term)")],
             at: 6_000
         )
-        #expect(run.course.elections.count == elections && run.course.vacancies.count == 1)
+        #expect(run.analysis.elections.count == elections && run.analysis.vacancies.count == 1)
     }
 
     @Test func `slow writes in one term are no time without a leader`() {
@@ -50,9 +50,9 @@ import Timelines
             .write(term: 0, after: (2_000..<4_000).contains(time) ? 4_000 - time : 1)
         }
         run.history.header = [.init("system", "toy"), .init("subject", "terms")]
-        #expect(!run.course.possibleVacancies.isEmpty)
+        #expect(!run.analysis.possibleVacancies.isEmpty)
         run.history.events[0].fields.append(.init("systemTerm", "5"))
-        #expect(run.course.possibleVacancies.isEmpty)
+        #expect(run.analysis.possibleVacancies.isEmpty)
     }
 
     @Test func `a new claim does not inherit the term of an old one`() {

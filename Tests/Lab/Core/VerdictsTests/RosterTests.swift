@@ -137,19 +137,21 @@ private struct Run {
     }
 
     /// The verdict with a limit of one second on elections and on write outages.
-    var judgement: Judgement {
+    var evaluation: RunEvaluation {
         var run = self
         run.event("phase", [.init("name", "final")], at: 20_000)
         run.history.events.sort { $0.time < $1.time }
         var expectations = Expectations.unspoken
         expectations.newLeaderWithin = 1_000 * Self.millisecond
         expectations.writeOutage = 1_000 * Self.millisecond
-        return Judgement(of: run.history, held: expectations)
+        return RunEvaluation(of: run.history, held: expectations)
     }
 
-    var course: RunCourse { self.judgement.course }
+    var analysis: RunAnalysis { self.evaluation.analysis }
 
-    var catchUps: [Int64?] { self.course.outages.map { $0.catchUp.map { $0 / Self.millisecond } } }
+    var catchUps: [Int64?] {
+        self.analysis.outages.map { $0.catchUp.map { $0 / Self.millisecond } }
+    }
 }
 
 @Suite struct FaultCoverageTests {
@@ -162,7 +164,7 @@ private struct Run {
         run.fault("clock n4 +1s", ["n4"], 6_000..<7_000)
         run.fault("isolate n2", ["n2>n1", "n1>n2", "n2>n3", "n3>n2"], 8_000..<8_100)
         run.fault("pause n3 --at @wal", ["n3"], 9_000..<9_100)
-        let coverage = FaultCoverage(of: run.course)
+        let coverage = FaultCoverage(of: run.analysis)
         #expect(coverage.rows.map(\.name) == ["clock", "isolate", "pause", "pause --at @wal"])
         #expect(
             coverage.rows.map(\.hits) == [
@@ -188,7 +190,7 @@ extension Range<Int64> {
         self.run.roster(["n1", "n2", "n3", "n4"], at: 2_000)
         self.run.roster(["n1", "n2", "n4"], upgraded: ["n4"], at: 3_000)
         self.run.process("n3", ["exited": 3_100])
-        let timeline = self.run.course.timeline
+        let timeline = self.run.analysis.timeline
         #expect(timeline.members[2].spans.map(\.time.milliseconds) == [0..<3_000])
         #expect(timeline.members[3].spans.map(\.state) == [.down, .starting, .running])
         #expect(timeline.members[3].spans.first?.time.milliseconds == 1_000..<1_100)
@@ -204,7 +206,7 @@ extension Range<Int64> {
         self.run.fault("kill n3", ["n3"], 2_000..<9_000)
         self.run.roster(["n1", "n3"], learners: ["n4"], at: 4_000)
         self.run.roster(["n1", "n3", "n4"], at: 5_000)
-        #expect(self.run.course.majority.gaps.map(\.milliseconds) == [4_000..<5_000])
+        #expect(self.run.analysis.majority.gaps.map(\.milliseconds) == [4_000..<5_000])
     }
 
     /// The lab reports the old leader with its old term until a majority agrees on a lower one.
@@ -215,13 +217,15 @@ extension Range<Int64> {
         self.run.leads("n1", 2, at: 3_000)
         self.run.fault("kill @leader", ["n1"], 5_000..<8_000)
         self.run.leads("n2", 3, at: 5_400)
-        let course = self.run.course
-        #expect(course.timeline.leaders.filter { !$0.member.isEmpty }.map(\.term) == [5, 2, 3])
+        let analysis = self.run.analysis
+        #expect(analysis.timeline.leaders.filter { !$0.member.isEmpty }.map(\.term) == [5, 2, 3])
         let time = 400 * Run.millisecond
         #expect(
-            course.outages.map(\.timedLeadership) == [.changed(after: time, member: "n2", term: 3)]
+            analysis.outages.map(\.timedLeadership) == [
+                .changed(after: time, member: "n2", term: 3)
+            ]
         )
-        #expect(course.outages.map(\.termsBurnt) == [1])
+        #expect(analysis.outages.map(\.termsBurnt) == [1])
     }
 }
 
@@ -242,9 +246,9 @@ extension Range<Int64> {
         self.run.fault(words, [words.contains("n1") ? "n1" : "n3"], start..<6_000)
         self.run.leads("n2", 6, at: 7_000)
         self.run.write(except: 5_000..<7_000)
-        let course = self.run.course
-        #expect(course.elections.map(\.fault) == [fault])
-        #expect(course.writes.outages.map(\.fault) == [fault])
+        let analysis = self.run.analysis
+        #expect(analysis.elections.map(\.fault) == [fault])
+        #expect(analysis.writes.outages.map(\.fault) == [fault])
     }
 
     @Test(
@@ -261,9 +265,9 @@ extension Range<Int64> {
         self.run.fault("pause n3", ["n3"], time)
         self.run.leads("n2", 6, at: 8_900)
         self.run.write(except: 5_000..<9_000)
-        let course = self.run.course
-        let pause = try #require(course.faults.firstIndex { $0.fault.kind == .pause })
-        let (own, other) = (course.outages[1 - pause], course.outages[pause])
+        let analysis = self.run.analysis
+        let pause = try #require(analysis.faults.firstIndex { $0.fault.kind == .pause })
+        let (own, other) = (analysis.outages[1 - pause], analysis.outages[pause])
         #expect(own.writeOutage?.otherFaults == (rest == nil ? [] : [pause]))
         #expect(own.overlappingWriteOutage == nil && other.writeOutage?.gap == 0)
         #expect(other.overlappingWriteOutage?.gap == rest.map { $0 * Run.millisecond })
@@ -304,7 +308,7 @@ extension Range<Int64> {
         self.run.fault("kill n1", ["n1"], 5_000..<8_000)
         self.run.leads("n2", 6, at: 8_900)
         self.run.write(except: 5_000..<9_000)
-        #expect(self.run.course.writes.outages.map(\.otherFaults) == [isOther ? [0] : []])
+        #expect(self.run.analysis.writes.outages.map(\.otherFaults) == [isOther ? [0] : []])
     }
 
     @Test mutating func `an outage that began before a restore stays in the row of its start`() {
@@ -313,12 +317,14 @@ extension Range<Int64> {
         self.run.restore(at: 3_000)
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: 1_000..<9_000, restoredAt: 3_000)
-        let course = self.run.course
-        #expect(course.writes.outages.map(\.fault) == [0])
-        #expect(course.writes.outages.map(\.otherFaults) == [[1]])
-        #expect(course.outages[1].writeOutage?.gap == 2_001 * Run.millisecond)
-        #expect(course.outages[1].writeOutage?.otherFaults == [])
-        let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond).check(course)
+        let analysis = self.run.analysis
+        #expect(analysis.writes.outages.map(\.fault) == [0])
+        #expect(analysis.writes.outages.map(\.otherFaults) == [[1]])
+        #expect(analysis.outages[1].writeOutage?.gap == 2_001 * Run.millisecond)
+        #expect(analysis.outages[1].writeOutage?.otherFaults == [])
+        let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond).check(
+            analysis
+        )
         let steps =
             "It is in the row of kill n2 n3. During it, restore backup.db → n1, n2, n3 was active."
         #expect(result.detail.hasSuffix(steps), "\(result.detail)")
@@ -339,11 +345,11 @@ extension Range<Int64> {
         self.run.restore(at: 5_000)
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: 4_000..<10_000, 12_000..<14_000, restoredAt: 5_000)
-        let course = self.run.course
-        #expect(course.writes.outages.map(\.fault) == [1, nil])
-        #expect(course.writes.outages.map(\.otherFaults) == [[0], []])
-        #expect(course.outages[1].writeOutage?.gap == 3_001 * Run.millisecond)
-        #expect(course.outages[1].writeOutage?.otherFaults == [])
+        let analysis = self.run.analysis
+        #expect(analysis.writes.outages.map(\.fault) == [1, nil])
+        #expect(analysis.writes.outages.map(\.otherFaults) == [[0], []])
+        #expect(analysis.outages[1].writeOutage?.gap == 3_001 * Run.millisecond)
+        #expect(analysis.outages[1].writeOutage?.otherFaults == [])
     }
 
     @Test mutating func `an outage that outlasts a heal is cut short by a restore`() {
@@ -352,9 +358,9 @@ extension Range<Int64> {
         self.run.restore(at: 5_000)
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: 1_900..<9_000, restoredAt: 5_000)
-        let course = self.run.course
-        #expect(course.writes.outages.map(\.fault) == [0])
-        #expect(course.outages.map(\.areOutagesCutShort) == [true, false])
+        let analysis = self.run.analysis
+        #expect(analysis.writes.outages.map(\.fault) == [0])
+        #expect(analysis.outages.map(\.areOutagesCutShort) == [true, false])
     }
 
     @Test(arguments: [(9_000, false), (7_500, true), (8_000, false)] as [(Int64, Bool)])
@@ -368,7 +374,7 @@ extension Range<Int64> {
             self.run.leads("n2", 2, at: request + 2_800)
         }
         self.run.write(except: 4_000..<7_500, start..<15_000, restoredAt: 5_000)
-        let rows = self.run.course.outages
+        let rows = self.run.analysis.outages
         #expect(rows.map(\.areOutagesCutShort) == [isCutShort, false])
         #expect(rows[1].writeOutage?.gap == 3_001 * Run.millisecond)
     }
@@ -391,18 +397,18 @@ extension Range<Int64> {
         self.run.fault("pause n3", ["n3"], 9_000..<12_000)
         self.run.write(except: 9_000..<12_000)
         self.run.refuseAtOthers(during: 9_000..<12_000)
-        let course = self.run.course
+        let analysis = self.run.analysis
         let limit = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond)
-        #expect(limit.check(course).status == .violated)
-        #expect(course.outages.map(\.failedRequests.total.failed) == [0, 90])
-        #expect(course.outages.map(\.areOutagesCutShort) == [false, false])
+        #expect(limit.check(analysis).status == .violated)
+        #expect(analysis.outages.map(\.failedRequests.total.failed) == [0, 90])
+        #expect(analysis.outages.map(\.areOutagesCutShort) == [false, false])
     }
 
     @Test mutating func `a failed restore excuses an outage until its members run`() throws {
         try self.failRestore()
         self.run.process("n1", ["stopping": 4_100, "exited": 4_200, "running": 12_000])
         self.run.write(except: 4_000..<12_500)
-        #expect(self.run.course.writes.outages.map(\.length) == [501 * Run.millisecond])
+        #expect(self.run.analysis.writes.outages.map(\.length) == [501 * Run.millisecond])
     }
 
     @Test mutating func `a failed restore does not get the downtime of the next one`() throws {
@@ -411,7 +417,7 @@ extension Range<Int64> {
         self.run.restore(at: 10_000)
         self.run.leads("n2", 2, at: 11_800)
         self.run.write(except: 4_000..<6_500, 9_000..<15_000, restoredAt: 10_000)
-        let downtimes = self.run.course.outages.map { $0.writeDowntime?.gap }
+        let downtimes = self.run.analysis.outages.map { $0.writeDowntime?.gap }
         #expect(downtimes == [2_501 * Run.millisecond, 6_001 * Run.millisecond])
     }
 
@@ -422,7 +428,7 @@ extension Range<Int64> {
         self.run.leads("n2", 6, at: 11_900)
         self.run.write(except: 2_000..<12_000)
         let result = TimeLimit(subject: .writeOutage, limit: 1_000 * Run.millisecond)
-            .check(self.run.course)
+            .check(self.run.analysis)
         #expect(
             result.detail.contains(
                 "at its start. During it, slow-cpu n2 50% and 1 other step were active."
@@ -435,7 +441,7 @@ extension Range<Int64> {
         self.run.leads("n2", 6, at: 2_990)
         self.run.fault("full-disk n2", ["n2"], 3_050..<6_000)
         self.run.write(except: 1_000..<3_000, 3_100..<6_000)
-        #expect(self.run.course.writes.outages.map(\.fault) == [0, 1])
+        #expect(self.run.analysis.writes.outages.map(\.fault) == [0, 1])
     }
 }
 
@@ -456,8 +462,10 @@ extension Range<Int64> {
             self.run.roster(["n1", "n2", "n3"], upgraded: upgraded, at: 1_000 * Int64(index + 1))
         }
         self.run.write()
-        let course = self.run.course
-        #expect(course.timeline.storeChanges(until: course.duration).joined(separator: " ") == text)
+        let analysis = self.run.analysis
+        #expect(
+            analysis.timeline.storeChanges(until: analysis.duration).joined(separator: " ") == text
+        )
     }
 }
 
@@ -522,10 +530,10 @@ extension Range<Int64> {
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: 2_000..<end, restoredAt: 3_000)
         self.run.refuseAtOthers(during: 2_000..<end)
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         #expect(verdict.status == status, "\(verdict.sentence)")
         #expect(verdict.restores.map(\.timeToResume) == [(end - 2_000 + 1) * Run.millisecond])
-        #expect(verdict.course.outages.map(\.termsBurnt) == [0])
+        #expect(verdict.analysis.outages.map(\.termsBurnt) == [0])
     }
 
     /// The leader n1 is killed, and the restore begins before or after its successor is elected.
@@ -538,7 +546,7 @@ extension Range<Int64> {
         self.run.restore(at: 3_000)
         self.run.leads("n2", 2, at: 6_800)
         self.run.write(except: (isCutShort ? kill : 2_000)..<7_000, restoredAt: 3_000)
-        let outages = self.run.course.outages
+        let outages = self.run.analysis.outages
         #expect(outages.map(\.isElectionCutShort) == [isCutShort, false])
         #expect(outages.map(\.areOutagesCutShort) == [isCutShort, false])
         #expect(outages[1].writeOutage?.time.lowerBound ?? 0 >= 7_000 * Run.millisecond)
@@ -547,7 +555,7 @@ extension Range<Int64> {
     @Test mutating func `a restore without its event is inconclusive`() {
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<2_500)
         self.run.write(except: 2_000..<2_500, restoredAt: 2_200)
-        #expect(self.run.judgement.status == .inconclusive)
+        #expect(self.run.evaluation.status == .inconclusive)
     }
 
     /// With n3 down, the quorum is gone from the stop of n2 until its next start.
@@ -560,12 +568,12 @@ extension Range<Int64> {
         if isStopped { self.run.process("n2", ["stopping": 3_000]) }
         self.run.process("n2", ["exited": 3_100, "started": 4_500, "ready": 5_000])
         self.run.write(except: 3_000..<5_000)
-        let verdict = self.run.judgement
+        let verdict = self.run.evaluation
         #expect(
-            verdict.course.majority.gaps.map(\.milliseconds) == (isStopped ? [3_000..<4_500] : [])
+            verdict.analysis.majority.gaps.map(\.milliseconds) == (isStopped ? [3_000..<4_500] : [])
         )
         #expect(verdict.status == (isStopped ? .holds : .violated))
-        #expect(verdict.course.exits.map(\.process) == (isStopped ? [] : ["n2"]))
+        #expect(verdict.analysis.exits.map(\.process) == (isStopped ? [] : ["n2"]))
     }
 
     @Test mutating func `a rolling upgrade has its longest election and catch-up`() {
@@ -583,7 +591,7 @@ extension Range<Int64> {
         self.run.leads("n3", 7, at: 5_700)
         self.run.caughtUp("n2", at: 6_200)
         #expect(
-            self.run.course.outages.map(\.timedLeadership) == [self.elected("n3", 7, after: 700)]
+            self.run.analysis.outages.map(\.timedLeadership) == [self.elected("n3", 7, after: 700)]
         )
         #expect(self.run.catchUps == [900])
     }
@@ -593,13 +601,13 @@ extension Range<Int64> {
         self.run.fault("move-leader n3", ["n3"], 3_000..<3_100)
         self.run.leads("n3", 6, at: 3_030)
         let expected = [.kept(member: "n1"), self.elected("n3", 6, after: 30)]
-        #expect(self.run.course.outages.map(\.timedLeadership) == expected)
+        #expect(self.run.analysis.outages.map(\.timedLeadership) == expected)
     }
 
     @Test mutating func `a removed member is not awaited for the recovery`() {
         self.run.fault("remove n3", ["n3"], 3_000..<3_500)
         self.run.roster(["n1", "n2"], at: 3_100)
         self.run.write(except: 0..<0)
-        #expect(self.run.course.outages.map(\.recoveryTime) == [0])
+        #expect(self.run.analysis.outages.map(\.recoveryTime) == [0])
     }
 }

@@ -86,7 +86,7 @@ import Verdicts
                 under: fault,
                 [start, exit.event(at: end), crash.event(at: end)]
             )
-            let verdict = Judgement(of: history, held: .unspoken)
+            let verdict = RunEvaluation(of: history, held: .unspoken)
             let isExplained = isCutOff && signal == nil
             #expect(verdict.outcome.violations.isEmpty == isExplained)
             #expect(
@@ -152,7 +152,7 @@ import Verdicts
         isPanic: Bool = false,
         under fault: String,
         exits: String?
-    ) throws -> Judgement {
+    ) throws -> RunEvaluation {
         var crash = MemberCrash(member: "db1")
         (crash.exitStatus, crash.isPanic) = (status, isPanic)
         let history = try self.history(
@@ -160,7 +160,7 @@ import Verdicts
             [crash.event(at: 11 * Self.second)],
             exits: exits
         )
-        return Judgement(of: history, held: .unspoken)
+        return RunEvaluation(of: history, held: .unspoken)
     }
 
     @Test(
@@ -206,7 +206,7 @@ import Verdicts
         under fault: String,
         header: [LabEvent.Field] = [],
         wasStopped: Bool = false
-    ) throws -> Judgement {
+    ) throws -> RunEvaluation {
         let crashes = zip(Int64(11)..., statuses).map { second, status in
             var crash = MemberCrash(member: "db1")
             (crash.exitStatus, crash.log) = (status, ["FATAL: promotion failed"])
@@ -216,7 +216,7 @@ import Verdicts
         let leader = LeaderEvent(member: "db1", term: 1).event(at: 0)
         var history = try self.history(under: fault, [leader] + crashes)
         history.header += header
-        return Judgement(of: history, held: .unspoken)
+        return RunEvaluation(of: history, held: .unspoken)
     }
 
     @Test(arguments: ["isolate db1", "kill db2,db3", "pause db1", "move-leader db2"])
@@ -318,7 +318,7 @@ import Verdicts
         let events = [
             LeaderEvent(member: "db1", term: 1).event(at: 0), crash.event(at: 11 * Self.second),
         ]
-        let verdict = Judgement(of: try self.history(under: fault, events), held: .unspoken)
+        let verdict = RunEvaluation(of: try self.history(under: fault, events), held: .unspoken)
         #expect(verdict.outcome.violations.isEmpty == isExcused)
     }
 
@@ -337,12 +337,14 @@ import Verdicts
             exit.event(at: 11 * Self.second), start.event(at: 12 * Self.second),
             exit.event(at: 13 * Self.second), crash.event(at: 13 * Self.second),
         ]
-        let verdict = Judgement(
+        let verdict = RunEvaluation(
             of: try self.history(under: "old-disk db1", events),
             held: .unspoken
         )
         #expect(verdict.outcome.violations.map(\.kind) == (isCrash ? [.memberCrash] : []))
-        #expect(verdict.course.exits.map { $0.time / Self.second } == (isCrash ? [11, 13] : [11]))
+        #expect(
+            verdict.analysis.exits.map { $0.time / Self.second } == (isCrash ? [11, 13] : [11])
+        )
     }
 
     @Test(arguments: [(["db3"], true), (["db2", "db3"], false)], [true, false])
@@ -363,7 +365,7 @@ import Verdicts
         var exit = MemberStateEvent(.exited, of: "db1")
         exit.signal = 9
         let history = try self.history(under: "old-disk db1", [exit.event(at: 11 * Self.second)])
-        let exits = Judgement(of: history, held: .unspoken).course.exits
+        let exits = RunEvaluation(of: history, held: .unspoken).analysis.exits
         #expect(exits.map(\.time) == [11 * Self.second])
     }
 
@@ -375,7 +377,7 @@ import Verdicts
         let history = try self.history(under: "remove db1", events)
         var faults = history.faults
         faults[0].probes = [ProbeResult(phase: .after, name: ProbeResult.undoName, passed: false)]
-        #expect(RunCourse(of: history, faults: faults).exits.map(\.time) == [40 * Self.second])
+        #expect(RunAnalysis(of: history, faults: faults).exits.map(\.time) == [40 * Self.second])
     }
 
     @Test(arguments: [("db3", true), ("db2", false)])
@@ -391,7 +393,7 @@ import Verdicts
             crash.event(at: 12 * Self.second),
         ]
         let history = try self.history(under: "move-leader db2", events)
-        #expect(Judgement(of: history, held: .unspoken).outcome.violations.isEmpty == isExcused)
+        #expect(RunEvaluation(of: history, held: .unspoken).outcome.violations.isEmpty == isExcused)
     }
 
     @Test(arguments: [
@@ -407,7 +409,7 @@ import Verdicts
         let time = 15 * Self.second
         let exit = MemberStateEvent(.exited, of: "db1").event(at: time)
         let history = try self.history(under: fault, [exit, crash.event(at: time)])
-        let verdict = Judgement(of: history, held: .unspoken)
+        let verdict = RunEvaluation(of: history, held: .unspoken)
         #expect(verdict.outcome.violations.isEmpty == mayCutOff)
         #expect(verdict.undecided.map(\.reason).contains(.possibleSelfFencing) == mayCutOff)
         #expect(UnplannedExit.fencedMembers(in: history) == (mayCutOff ? ["db1"] : []))
@@ -429,7 +431,10 @@ import Verdicts
         let events = zip(start..., states).map {
             MemberStateEvent($1, of: "db1").event(at: $0 * Self.second)
         }
-        let verdict = Judgement(of: try self.history(under: "isolate db1", events), held: .unspoken)
+        let verdict = RunEvaluation(
+            of: try self.history(under: "isolate db1", events),
+            held: .unspoken
+        )
         #expect(verdict.undecided.map(\.reason).contains(.noRecovery) != hasRecovered)
     }
 
@@ -442,7 +447,10 @@ import Verdicts
             crash.exitStatus = 1
             events.append(crash.event(at: 0))
         }
-        let verdict = Judgement(of: try self.history(under: "isolate db1", events), held: .unspoken)
+        let verdict = RunEvaluation(
+            of: try self.history(under: "isolate db1", events),
+            held: .unspoken
+        )
         #expect(verdict.undecided.map(\.reason).contains(.noRecovery) == hasCrashed)
     }
 
@@ -479,7 +487,10 @@ import Verdicts
         var exit = MemberStateEvent(.exited, of: "db1")
         (exit.signal, exit.exitStatus) = (signal, status)
         let events = [request.event(at: 11 * Self.second), exit.event(at: 12 * Self.second)]
-        let verdict = Judgement(of: try self.history(under: "isolate db1", events), held: .unspoken)
+        let verdict = RunEvaluation(
+            of: try self.history(under: "isolate db1", events),
+            held: .unspoken
+        )
         #expect(verdict.undecided.map(\.reason).contains(.incompleteHistory) == isUndecided)
     }
 }

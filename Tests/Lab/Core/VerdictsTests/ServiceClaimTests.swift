@@ -29,7 +29,7 @@ import Timelines
             until: 19 * Self.second
         )
         run.history.events.append(claim.event(at: claim.until))
-        let bounds = run.course.furtherServices.flatMap(\.possibleVacancies).map(\.bounds)
+        let bounds = run.analysis.furtherServices.flatMap(\.possibleVacancies).map(\.bounds)
         #expect(bounds.map(\.most) == (member == "k1" ? [5 * Self.second] : []))
         #expect(bounds.allSatisfy { $0.least == 0 })
     }
@@ -51,6 +51,8 @@ import Timelines
             claim.hasEnded = member == "k1"
             run.history.events.append(claim.event(at: claim.until))
         }
-        #expect(run.course.furtherServices.flatMap(\.possibleVacancies).map(\.newLeader) == ["k2"])
+        #expect(
+            run.analysis.furtherServices.flatMap(\.possibleVacancies).map(\.newLeader) == ["k2"]
+        )
     }
 }

@@ -21,7 +21,7 @@ import Verdicts
         ("n1", "db", 100, 19_900), ("b1", "b", 100, 3_900), ("b2", "b", 8_000, 19_900),
     ]
 
-    private func judge(_ limits: String) throws -> Judgement {
+    private func judge(_ limits: String) throws -> RunEvaluation {
         var run = TimedRun { _, _ in .write(term: 0) }
         run.history.header = [.init("system", "toy"), .init("expected", limits)]
         run.event("voters", [("members", "n1,n2,n3")], at: 0)
@@ -57,7 +57,7 @@ import Verdicts
         run.history.events.sort { $0.time < $1.time }
         let (held, unknown) = try #require(Expectations.recorded(in: run.history))
         #expect(unknown.isEmpty)
-        return Judgement(of: run.history, held: held, effort: .brief)
+        return RunEvaluation(of: run.history, held: held, effort: .brief)
     }
 
     private func addFaults(to run: inout TimedRun) throws {

@@ -10,7 +10,7 @@ import Verdicts
         probes: [ProbeResult] = [],
         events: [LabEvent] = [],
         held: Expectations = Expectations()
-    ) throws -> Judgement {
+    ) throws -> RunEvaluation {
         let record = FaultRecord(
             id: 1,
             fault: try Fault(parsing: fault),
@@ -23,7 +23,7 @@ import Verdicts
         var history = History()
         history.header = HeaderKey.fields([.system: "toy"])
         history.events = [RunPhase.setup.event(at: 0)] + record.events + events
-        return Judgement(of: history, held: held, effort: .brief)
+        return RunEvaluation(of: history, held: held, effort: .brief)
     }
 
     @Test(arguments: [
@@ -60,9 +60,9 @@ import Verdicts
         reason: String
     ) throws {
         let probe = ProbeResult(phase: .during, name: name, passed: false, detail: "cannot start")
-        let judgement = try self.judge("replace s1", probes: [probe])
-        #expect(judgement.doubts.first == "The operation replace s1 failed: \(reason).")
-        #expect(judgement.remarks.contains { $0.hasSuffix("logs/s1.log.") })
+        let evaluation = try self.judge("replace s1", probes: [probe])
+        #expect(evaluation.doubts.first == "The operation replace s1 failed: \(reason).")
+        #expect(evaluation.remarks.contains { $0.hasSuffix("logs/s1.log.") })
     }
 
     @Test func `a failed hand-over may be in the log of any member`() throws {
@@ -85,11 +85,11 @@ import Verdicts
         let hang = Undecided(.noRecovery, "The cluster did not recover.").event(at: 30)
         var held = Expectations()
         held.writeOutage = 1_000_000_000
-        let judgement = try self.judge("kill s1", probes: [probe], events: [hang], held: held)
+        let evaluation = try self.judge("kill s1", probes: [probe], events: [hang], held: held)
         #expect(
-            judgement.results.contains { $0.name == .writeOutage && $0.status == .inconclusive }
+            evaluation.results.contains { $0.name == .writeOutage && $0.status == .inconclusive }
         )
-        let remarks = judgement.remarks
+        let remarks = evaluation.remarks
         #expect(remarks.contains { $0.hasPrefix("Next: read the members' logs.") }, "\(remarks)")
     }
 
@@ -126,9 +126,9 @@ import Verdicts
             ProbeResult(phase: .during, name: "disk s1", passed: false, detail: "none"),
             ProbeResult(phase: .after, name: "disk s1", passed: true, detail: "a gap", mark: mark),
         ]
-        let judgement = try self.judge("full-disk s1", probes: probes)
-        #expect(judgement.remarks.contains { $0.contains("more often") } == (mark == .spared))
-        let hasCaveat = judgement.caveats.contains { $0.kind == .partialDiskFault }
+        let evaluation = try self.judge("full-disk s1", probes: probes)
+        #expect(evaluation.remarks.contains { $0.contains("more often") } == (mark == .spared))
+        let hasCaveat = evaluation.caveats.contains { $0.kind == .partialDiskFault }
         #expect(hasCaveat == (mark == .unaffectedIO))
     }
 }

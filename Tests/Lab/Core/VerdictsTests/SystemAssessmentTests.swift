@@ -53,11 +53,11 @@ import Verdicts
         }
 
         func review() throws -> ClusterReview {
-            let judgement = try self.judgement()
-            return try #require(Assessment(of: judgement).review)
+            let evaluation = try self.evaluation()
+            return try #require(RunOverview(of: evaluation).review)
         }
 
-        func judgement() throws -> Judgement {
+        func evaluation() throws -> RunEvaluation {
             var history = History()
             history.header = [
                 .init("system", "toy"), .init("workload", "set"), .init("zones", "db1=a db2=b"),
@@ -111,7 +111,7 @@ import Verdicts
             var expectations = Expectations()
             expectations.agreement = false
             expectations.linearizable = self.isLinearizable
-            return Judgement(of: history, held: expectations)
+            return RunEvaluation(of: history, held: expectations)
         }
     }
 
@@ -184,8 +184,8 @@ import Verdicts
 
     @Test func `a client that follows the leader does not show that a pause ended`() throws {
         // Requests through db2 succeed during its pause.
-        let judgement = try Run(phases: [.setup, .load]).judgement()
-        let reasons = judgement.undecided.map(\.reason)
+        let evaluation = try Run(phases: [.setup, .load]).evaluation()
+        let reasons = evaluation.undecided.map(\.reason)
         #expect(!reasons.contains(.environment))
     }
 

@@ -65,13 +65,13 @@ import Verdicts
             self.perform(label, step, outcome, ValueAnswer(values: [found]))
         }
 
-        func judgement(linearizable: Bool = true) -> Judgement {
+        func evaluation(linearizable: Bool = true) -> RunEvaluation {
             var expectations = Expectations()
             (expectations.agreement, expectations.linearizable) = (false, linearizable)
-            return Judgement(of: self.history, held: expectations)
+            return RunEvaluation(of: self.history, held: expectations)
         }
 
-        var kinds: [Violation.Kind] { self.judgement().outcome.violations.map(\.kind) }
+        var kinds: [Violation.Kind] { self.evaluation().outcome.violations.map(\.kind) }
     }
 
     @Test(arguments: [("set", true), ("register", false)])
@@ -91,7 +91,7 @@ import Verdicts
             script.history.events.append(FaultStateEvent(damage, origin: 0).event(at: 45))
         }
         script.read(label: "final", outcome: .fail)
-        let verdict = script.judgement()
+        let verdict = script.evaluation()
         let start = "db1 served at first"
         #expect(verdict.remarks.contains { $0.hasPrefix(start) })
         #expect(!verdict.doubts.contains { $0.hasPrefix(start) })
@@ -105,7 +105,7 @@ import Verdicts
             script.put("\(number)")
         }
         for _ in 0..<3 { script.read(label: "final", outcome: .fail) }
-        #expect(script.judgement().doubts.contains { $0.contains("logs/db1.log") })
+        #expect(script.evaluation().doubts.contains { $0.contains("logs/db1.log") })
     }
 
     @Test(arguments: [(["db1", "db2"], true), (["db1", "db2", "arbiter"], false)])
@@ -125,7 +125,7 @@ import Verdicts
         ]
         script.member = "db3"
         script.read(label: "final", outcome: .fail)
-        #expect(script.judgement().doubts.contains { $0.hasPrefix("db3 was added") } == isDue)
+        #expect(script.evaluation().doubts.contains { $0.hasPrefix("db3 was added") } == isDue)
     }
 
     @Test func `a loss dates from the first read that missed any lost write`() {
@@ -134,7 +134,7 @@ import Verdicts
         script.put("b")
         script.read("a")
         script.read(label: "final")
-        #expect(script.judgement().explanations.map(\.time) == [script.history.operations[2].ret])
+        #expect(script.evaluation().explanations.map(\.time) == [script.history.operations[2].ret])
     }
 
     @Test(arguments: [
@@ -155,7 +155,7 @@ import Verdicts
             InterimReadEvent(step: "downgrade", start: 15, lastRound: 25).event(at: 45)
         )
         script.read("a", "late", label: "final")
-        #expect(script.judgement(linearizable: false).status == status)
+        #expect(script.evaluation(linearizable: false).status == status)
     }
 
     @Test(arguments: [true, false])
@@ -169,7 +169,7 @@ import Verdicts
         script.read("a", label: "final")
         script.member = "db2"
         script.read(label: "final", outcome: .fail)
-        #expect(script.judgement().status == (hasServed ? .inconclusive : .holds))
+        #expect(script.evaluation().status == (hasServed ? .inconclusive : .holds))
     }
 
     @Test func `a stale read is found among many writes of unknown outcome`() {
@@ -180,9 +180,9 @@ import Verdicts
         script.put("b")
         var healthy = script
         healthy.read("b")
-        #expect(healthy.judgement().status == .holds)
+        #expect(healthy.evaluation().status == .holds)
         script.read("a")
-        #expect(script.judgement().outcome.violations.map(\.witness) == [[0, 202, 203]])
+        #expect(script.evaluation().outcome.violations.map(\.witness) == [[0, 202, 203]])
     }
 
     @Test(arguments: ["register", "set"])
@@ -193,7 +193,7 @@ import Verdicts
         script.put("a")
         script.put("b")
         script.read("a")
-        let violation = try #require(script.judgement().outcome.violations.first)
+        let violation = try #require(script.evaluation().outcome.violations.first)
         #expect(!violation.sentence.contains("db1") && violation.response == nil)
     }
 
@@ -211,7 +211,7 @@ import Verdicts
                 AnswerSource(of: $0, member: "db3", note: nil).event(at: 50)
             }
         }
-        let story = try #require(script.judgement().opening.first)
+        let story = try #require(script.evaluation().opening.first)
         #expect(
             story.name == "stale read" && story.time == 31
                 && story.member == (isNamed ? "db3" : nil)
@@ -239,7 +239,7 @@ import Verdicts
             effectiveEnd: 35
         )
         script.history.events = [FaultStateEvent(fault, origin: 0).event(at: 35)]
-        let story = try #require(script.judgement().opening.first)
+        let story = try #require(script.evaluation().opening.first)
         #expect(story.name == "lost write" && story.operations.prefix(3) == [0, 2, 3])
         #expect(
             story.moments.suffix(3).map(\.text) == [
@@ -262,7 +262,7 @@ import Verdicts
         var expectations = Expectations()
         expectations.failedRequests = FailureLimit("1%")
         #expect(
-            Judgement(of: script.history, held: expectations).status
+            RunEvaluation(of: script.history, held: expectations).status
                 == (isFinished ? .violated : .inconclusive)
         )
     }
@@ -292,11 +292,13 @@ import Verdicts
         for value in ["dirty", "absent"] { script.put(value, .info) }
         script.read("kept", "dirty")
         script.read("kept", "late", "invented", label: "final")
-        let judgement = script.judgement()
-        #expect(judgement.results.map(\.observed.description) == ["2 stale and 1 unexpected", "1"])
-        #expect(judgement.outcome.violations.first?.witness == [1, 6])
+        let evaluation = script.evaluation()
         #expect(
-            script.judgement(linearizable: false).outcome.violations.map(\.kind) == [
+            evaluation.results.map(\.observed.description) == ["2 stale and 1 unexpected", "1"]
+        )
+        #expect(evaluation.outcome.violations.first?.witness == [1, 6])
+        #expect(
+            script.evaluation(linearizable: false).outcome.violations.map(\.kind) == [
                 .lostWrite, .neverWritten,
             ]
         )
@@ -322,10 +324,10 @@ import Verdicts
         expectations.allowDuplicates = allowDuplicates
         script.history.header.append(expectations.field)
         #expect(Expectations.recorded(in: script.history)?.expectations == expectations)
-        let judgement = Judgement(of: script.history, held: expectations)
-        #expect(judgement.status == status)
+        let evaluation = RunEvaluation(of: script.history, held: expectations)
+        #expect(evaluation.status == status)
         #expect(
-            ([judgement.evidence] + judgement.remarks).count { $0.contains(#""a" is repeated"#) }
+            ([evaluation.evidence] + evaluation.remarks).count { $0.contains(#""a" is repeated"#) }
                 == 1
         )
     }
@@ -334,9 +336,9 @@ import Verdicts
         var script = Script("set")
         script.put("a")
         script.read("a")
-        #expect(script.judgement().status == .inconclusive)
+        #expect(script.evaluation().status == .inconclusive)
         script.read("a", label: "final")
-        #expect(script.judgement().status == .holds)
+        #expect(script.evaluation().status == .holds)
     }
 
     /// db1 has an element in its final read, and db2 lacks it.
@@ -365,7 +367,7 @@ import Verdicts
         status: RunStatus
     ) {
         #expect(
-            Self.differingReplicas(leader: leader).judgement(linearizable: false).status == status
+            Self.differingReplicas(leader: leader).evaluation(linearizable: false).status == status
         )
     }
 
@@ -404,7 +406,7 @@ import Verdicts
         probe.mark = .keepsDamage
         record.probes = [probe]
         script.history.events.insert(contentsOf: record.events, at: 1)
-        #expect(script.judgement(linearizable: false).status == status)
+        #expect(script.evaluation(linearizable: false).status == status)
     }
 
     @Test(arguments: [(Int64(15), RunStatus.inconclusive), (25, .violated)])
@@ -426,9 +428,9 @@ import Verdicts
             probes: [probe]
         )
         script.history.events += record.events
-        let judgement = script.judgement()
-        #expect(judgement.status == status)
-        #expect(judgement.remarks.contains { $0.hasPrefix("The lab deleted data of db1") })
+        let evaluation = script.evaluation()
+        #expect(evaluation.status == status)
+        #expect(evaluation.remarks.contains { $0.hasPrefix("The lab deleted data of db1") })
     }
 
     @Test func `a slow replica holds once a repeated final read agrees`() {
@@ -436,7 +438,7 @@ import Verdicts
         #expect(script.history.model.unsettledKeys(in: script.history).count == 1)
         script.read("a", label: "final")
         #expect(script.history.model.unsettledKeys(in: script.history).isEmpty)
-        #expect(script.judgement(linearizable: false).status == .holds)
+        #expect(script.evaluation(linearizable: false).status == .holds)
     }
 
     @Test func `an element that a replica drops between two final reads is lost`() {
@@ -444,7 +446,7 @@ import Verdicts
         script.member = "db1"
         script.read(label: "final")
         #expect(
-            script.judgement(linearizable: false).outcome.violations.map(\.witness) == [[0, 2]]
+            script.evaluation(linearizable: false).outcome.violations.map(\.witness) == [[0, 2]]
         )
     }
 
@@ -456,11 +458,11 @@ import Verdicts
         script.isCanary = false
         script.put("a")
         if losesWorkload { script.read(label: "final") } else { script.read("a", label: "final") }
-        let judgement = script.judgement(linearizable: false)
-        let result = try #require(judgement.results.first)
+        let evaluation = script.evaluation(linearizable: false)
+        let result = try #require(evaluation.results.first)
         #expect(result.status == .violated)
         #expect(result.observed.phrase == "\(losesWorkload ? 1 : 0) (and 2 of the lab's canary)")
-        #expect(judgement.outcome.violations.first?.witness.first == (losesWorkload ? 2 : 0))
+        #expect(evaluation.outcome.violations.first?.witness.first == (losesWorkload ? 2 : 0))
     }
 
     @Test(arguments: [
@@ -470,7 +472,7 @@ import Verdicts
     func `a returned value cannot steer the terminal`(value: String, shown: String) {
         var script = Script("register")
         script.read(value)
-        #expect(script.judgement().evidence.contains("\"\(shown)\""))
+        #expect(script.evaluation().evidence.contains("\"\(shown)\""))
     }
 
     @Test(arguments: ["register", "set"])
@@ -508,11 +510,11 @@ import Verdicts
             {"type":"ok","id":1,"time":40,"revision":0,"results":[{}]}
 
             """
-        let judgement = Judgement(
+        let evaluation = RunEvaluation(
             of: try HistoryReader.read(Array(text.utf8)),
             held: Expectations()
         )
-        #expect(judgement.outcome.violations.map(\.kind) == [.lostWrite])
+        #expect(evaluation.outcome.violations.map(\.kind) == [.lostWrite])
     }
 
     @Test func `an older claim that counts again may be stale`() {

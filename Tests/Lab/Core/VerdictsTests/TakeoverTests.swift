@@ -72,7 +72,7 @@ import Verdicts
             self.add(.started, names[0], at: seconds.upperBound)
         }
 
-        func judgement(stopping names: [String] = ["app1", "app2"]) -> Judgement {
+        func evaluation(stopping names: [String] = ["app1", "app2"]) -> RunEvaluation {
             var history = self.history
             history.events.append(
                 HolderEvent(.unknown, since: Self.time(99), at: Self.time(99)).event(
@@ -82,11 +82,11 @@ import Verdicts
             history.events += names.map {
                 ProgramEvent(.stopped, of: $0, at: 0, number: 143).event(at: Self.time(100))
             }
-            return Judgement(of: history, held: self.held)
+            return RunEvaluation(of: history, held: self.held)
         }
 
         func result(_ name: CheckName) throws -> ExpectationResult {
-            try #require(self.judgement().results.first { $0.name == name })
+            try #require(self.evaluation().results.first { $0.name == name })
         }
     }
 
@@ -106,7 +106,7 @@ import Verdicts
         #expect(try run.result(.takeovers).status == .holds)
         #expect(try run.result(.exitStatus).status == .holds)
         #expect(try !run.result(.exclusive).isApplicable)
-        let bounds = try #require(run.judgement().course.program.takeovers.first?.bounds)
+        let bounds = try #require(run.evaluation().analysis.program.takeovers.first?.bounds)
         #expect(bounds.least == Run.time(1.95) && bounds.most == Run.time(3))
     }
 
@@ -157,7 +157,7 @@ import Verdicts
         run.add(.act, "app1", at: 9)
         try run.fault("pause n1", on: ["n1"], 10...15)
         run.history.events.append(RunPhase.recovery.event(at: Run.time(16)))
-        let gap = try #require(run.judgement().course.program.longestGap)
+        let gap = try #require(run.evaluation().analysis.program.longestGap)
         #expect(gap.length == Run.time(91) && gap.isLast)
     }
 
@@ -178,7 +178,7 @@ import Verdicts
         run.key(of: "app1", at: 1, lease: 15)
         try run.fault("pause app1", on: ["app1"], 10...12)
         #expect(try run.result(.takeovers).status == .holds)
-        #expect(run.judgement().course.program.holders.takeovers.map(\.successor) == ["app1"])
+        #expect(run.evaluation().analysis.program.holders.takeovers.map(\.successor) == ["app1"])
     }
 
     @Test func `the key of a dead process is no holder after the restart`() throws {
@@ -329,7 +329,7 @@ import Verdicts
         try run.fault("kill app1", on: ["app1"], 10...72)
         let delay = LabDelay(place: "the canary", time: Run.time(40), length: Run.time(1))
         run.history.events.append(delay.event(at: delay.time))
-        let reasons = run.judgement().undecided.map(\.reason)
+        let reasons = run.evaluation().undecided.map(\.reason)
         #expect(reasons.first == .noRecovery && reasons.contains(.harnessDelay))
     }
 
@@ -389,7 +389,7 @@ import Verdicts
     @Test func `a test suite is not excused by the election of another program`() throws {
         var run = try self.failover()
         run.add(.started, "suite1", at: 0)
-        let results = run.judgement(stopping: ["app1", "app2", "suite1"]).results
+        let results = run.evaluation(stopping: ["app1", "app2", "suite1"]).results
         #expect(results.first { $0.name == .exitStatus }?.sentence.contains("stop suite1") == true)
     }
 
@@ -400,7 +400,7 @@ import Verdicts
         run.add(.exited, "app2", at: exit)
         try run.fault("pause n1", on: ["n1"], 10...20)
         #expect(
-            run.judgement(stopping: []).results.first { $0.name == .exitStatus }?.status == status
+            run.evaluation(stopping: []).results.first { $0.name == .exitStatus }?.status == status
         )
     }
 }

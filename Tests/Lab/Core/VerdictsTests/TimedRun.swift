@@ -91,15 +91,15 @@ struct TimedRun {
         self.history.events += record.events
     }
 
-    var course: RunCourse { RunCourse(of: self.history) }
-    var gaps: [Int64] { self.course.writes.outages.map { $0.gap / Self.millisecond } }
+    var analysis: RunAnalysis { RunAnalysis(of: self.history) }
+    var gaps: [Int64] { self.analysis.writes.outages.map { $0.gap / Self.millisecond } }
 
     /// The result of one limit, as a header spells it.
     func result(_ limit: String) throws -> ExpectationResult {
         var history = self.history
         history.header.append(.init("expected", limit))
         let held = try #require(Expectations.recorded(in: history)).expectations
-        let results = Judgement(of: history, held: held, effort: .brief).results
+        let results = RunEvaluation(of: history, held: held, effort: .brief).results
         return try #require(results.first { limit.hasPrefix("\($0.name)=") })
     }
 }

@@ -25,34 +25,34 @@ import Verdicts
         _ run: TimedRun,
         _ limits: String,
         unknown: [UnknownTime] = []
-    ) throws -> Judgement {
+    ) throws -> RunEvaluation {
         var history = run.history
         history.header.append(.init("expected", limits))
         let held = try #require(Expectations.recorded(in: history)).expectations
-        return Judgement(of: history, held: held, unknown: unknown, effort: .brief)
+        return RunEvaluation(of: history, held: held, unknown: unknown, effort: .brief)
     }
 
-    private func figures(of course: RunCourse) -> [Bounds] {
-        (course.writes.outages + course.reads.outages).map(\.bounds)
-            + course.leader.vacancies.map(\.bounds) + course.recoveries.map(\.bounds)
+    private func figures(of analysis: RunAnalysis) -> [Bounds] {
+        (analysis.writes.outages + analysis.reads.outages).map(\.bounds)
+            + analysis.leader.vacancies.map(\.bounds) + analysis.recoveries.map(\.bounds)
     }
 
     @Test(arguments: seeds)
     func `changing an expectation changes no figure`(seed: UInt64) throws {
         let run = try TimedRun.random(seed: seed)
-        let plain = run.course
-        let judgements = try [50, 600, 2_000, 9_000].map {
+        let plain = run.analysis
+        let evaluations = try [50, 600, 2_000, 9_000].map {
             try self.judge(run, Self.limits(at: $0))
         }
-        for judgement in judgements {
-            let course = judgement.course
-            #expect(course.writes.timeline == plain.writes.timeline)
-            #expect(course.leader.timeline == plain.leader.timeline)
+        for evaluation in evaluations {
+            let analysis = evaluation.analysis
+            #expect(analysis.writes.timeline == plain.writes.timeline)
+            #expect(analysis.leader.timeline == plain.leader.timeline)
             #expect(
-                course.writes.outages == plain.writes.outages && course.outages == plain.outages
+                analysis.writes.outages == plain.writes.outages && analysis.outages == plain.outages
             )
-            #expect(course.writes.resolution == plain.writes.resolution)
-            for (result, first) in zip(judgement.results, judgements[0].results) {
+            #expect(analysis.writes.resolution == plain.writes.resolution)
+            for (result, first) in zip(evaluation.results, evaluations[0].results) {
                 // Only the rounding of a time depends on its limit.
                 if case .time(let bounds, _) = result.observed,
                     case .time(let other, _) = first.observed
@@ -91,8 +91,8 @@ import Verdicts
                 UnknownReason("of a test", mayHaveServed: random.below(2) == 0)
             )
         }
-        let before = self.figures(of: run.course)
-        let after = self.figures(of: RunCourse(of: run.history, unknown: marks))
+        let before = self.figures(of: run.analysis)
+        let after = self.figures(of: RunAnalysis(of: run.history, unknown: marks))
         #expect(before.count == after.count)
         for (narrow, wide) in zip(before, after) {
             #expect(wide.least <= narrow.least && wide.most ?? .max >= narrow.most ?? .max)
@@ -110,8 +110,8 @@ import Verdicts
     func `a timeline has no holes, and its unknown spans have reasons`(
         seed: UInt64
     ) throws {
-        let course = try TimedRun.random(seed: seed).course
-        for spans in [course.writes.timeline.spans, course.leader.timeline.spans] {
+        let analysis = try TimedRun.random(seed: seed).analysis
+        for spans in [analysis.writes.timeline.spans, analysis.leader.timeline.spans] {
             #expect(
                 zip(spans, spans.dropFirst()).allSatisfy {
                     $0.time.upperBound == $1.time.lowerBound
@@ -119,7 +119,7 @@ import Verdicts
             )
             #expect(spans.allSatisfy { $0.state != .unknown || !$0.reasons.isEmpty })
         }
-        #expect(self.figures(of: course).allSatisfy { $0.least <= $0.most ?? .max })
+        #expect(self.figures(of: analysis).allSatisfy { $0.least <= $0.most ?? .max })
     }
 
     @Test func `the random runs meet and violate every limit`() throws {

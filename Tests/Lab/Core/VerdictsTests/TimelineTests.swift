@@ -42,7 +42,7 @@ import Verdicts
         }
         try run.fault("kill n1 n2", ["n1", "n2"], 4_000..<9_000)
         run.history.events.removeAll { $0["state"] == "killed" }
-        #expect(run.course.majority.gaps == [4_000 * Self.millisecond..<9_000 * Self.millisecond])
+        #expect(run.analysis.majority.gaps == [4_000 * Self.millisecond..<9_000 * Self.millisecond])
     }
 
     @Test(arguments: ["writeOutage=500ms", "writeOutage.p99=500ms"])
@@ -102,7 +102,9 @@ import Verdicts
             (2_000..<6_000).contains(time) || (10_000..<13_000).contains(time) ? .timeout : .write()
         }
         run.event("delay", [("place", "link n1>n2"), ("length", "600000000")], at: 2_500)
-        #expect(run.course.writes.outages.map { $0.bounds.least / Self.millisecond } == [0, 2_901])
+        #expect(
+            run.analysis.writes.outages.map { $0.bounds.least / Self.millisecond } == [0, 2_901]
+        )
         #expect(try run.result("writeOutage=2s").status == .violated)
         let result = try run.result("writeOutage=3500ms")
         #expect(
@@ -121,8 +123,8 @@ import Verdicts
         run.leads("", 2, at: 13_000)
         run.leads("n2", 9, at: 14_000)
         #expect(
-            run.course.elections.map(\.fault) == [0]
-                && run.course.writes.outages.map(\.fault) == [0]
+            run.analysis.elections.map(\.fault) == [0]
+                && run.analysis.writes.outages.map(\.fault) == [0]
         )
     }
 
@@ -132,7 +134,7 @@ import Verdicts
         run.event("voters", [("members", "n1,n2")], at: 0)
         try run.fault("isolate n1", ["n1>n2", "n2>n1"], 2_000..<7_000)
         run.leads("n2", 3, at: 5_000)
-        #expect(run.course.elections.map(\.lengthText) == ["up to 3.0 s"])
+        #expect(run.analysis.elections.map(\.lengthText) == ["up to 3.0 s"])
         #expect(try run.result("newLeaderWithin=1500ms").status == .inconclusive)
     }
 
@@ -144,7 +146,7 @@ import Verdicts
         run.leads("", 2, at: 2_020)
         run.leads("n3", 2, at: 5_900)
         run.leads("n3", 3, at: 7_300)
-        #expect(run.course.elections.map(\.lengthText) == ["3.8 s to 5.3 s"])
+        #expect(run.analysis.elections.map(\.lengthText) == ["3.8 s to 5.3 s"])
         let results = try ["3s", "4s", "6s"].map { try run.result("newLeaderWithin=\($0)").status }
         #expect(results == [.violated, .inconclusive, .holds])
     }
@@ -185,7 +187,9 @@ import Verdicts
         }
         try run.fault("kill n1", ["n1"], 2_000..<4_000)
         run.leads("n2", 3, at: 2_070)
-        #expect(run.gaps.isEmpty && run.course.outages[0].writeOutage?.gap == 61 * Self.millisecond)
+        #expect(
+            run.gaps.isEmpty && run.analysis.outages[0].writeOutage?.gap == 61 * Self.millisecond
+        )
     }
 
     @Test func `an election with a long unknown start stays in the row of that start`() throws {
@@ -196,7 +200,7 @@ import Verdicts
         try run.fault("slow-cpu n1 50%", ["n1"], 1_900..<3_000)
         try run.fault("slow-cpu n3 50%", ["n3"], 7_000..<8_000)
         run.leads("n2", 3, at: 9_000)
-        #expect(run.course.elections.map(\.fault) == [0])
+        #expect(run.analysis.elections.map(\.fault) == [0])
     }
 
     @Test
@@ -229,7 +233,7 @@ import Verdicts
             )
             run.history.events.append(claim.event(at: claim.until))
         }
-        let elections = run.course.furtherServices.flatMap(\.elections)
+        let elections = run.analysis.furtherServices.flatMap(\.elections)
         #expect(elections.map(\.newLeader) == ["c2"] && elections.map(\.fault) == [0])
         #expect(elections.map(\.bounds.least) == [2_000 * Self.millisecond])
         #expect(elections.map(\.bounds.most) == [2_200 * Self.millisecond])
@@ -242,7 +246,7 @@ import Verdicts
             return .write(after: (2_900..<3_500).contains(time) ? 3_500 - time : 1)
         }
         run.event("loadEnd", [], at: 20_000)
-        let application = run.course.failedRequests.application
+        let application = run.analysis.failedRequests.application
         #expect((400...560).contains((application.failedTime ?? 0) / Self.millisecond))
         #expect((840...960).contains((application.failedTimeMax ?? 0) / Self.millisecond))
     }
@@ -254,6 +258,6 @@ import Verdicts
         for index in run.history.operations.indices where index % 10 == 1 {
             run.history.operations[index].process = History.firstCanaryProcess
         }
-        #expect(run.course.failedRequests.application.share > 0.45)
+        #expect(run.analysis.failedRequests.application.share > 0.45)
     }
 }

@@ -24,10 +24,10 @@ import Verdicts
         _ subject: PercentileLimit.Subject,
         _ limits: Int64...
     ) throws -> [RunStatus] {
-        let course = run.course
-        let samples = TimeSamples(of: course)
+        let analysis = run.analysis
+        let samples = TimeSamples(of: analysis)
         return try limits.map { $0 * Self.millisecond }.map { limit in
-            let status = TimeLimit(subject: subject, limit: limit).check(course).status
+            let status = TimeLimit(subject: subject, limit: limit).check(analysis).status
             let percentile = try #require(PercentileLimit(name: "\(subject).p99", limit: limit))
             #expect(
                 percentile.result(of: TimeSamples(pooling: [samples, samples])).status == status
@@ -44,14 +44,16 @@ import Verdicts
         try run.fault("isolate n1", ["n1>n2", "n2>n1", "n1>n3", "n3>n1"], 2_000..<9_000)
         run.leads("n2", 3, at: 6_000)
         #expect(try self.results(run, .newLeaderWithin, 1_000, 4_100) == [.inconclusive, .holds])
-        let course = run.course
-        #expect(course.timeline.leaders.map(\.member) == ["n1", "n2"])
-        #expect(course.elections.map(\.lengthText) == ["up to 4.0 s"])
+        let analysis = run.analysis
+        #expect(analysis.timeline.leaders.map(\.member) == ["n1", "n2"])
+        #expect(analysis.elections.map(\.lengthText) == ["up to 4.0 s"])
         let limit = TimeLimit(subject: .newLeaderWithin, limit: 5_000 * Self.millisecond)
-        #expect(limit.check(course).observed.description == "up to 4.0 s")
-        #expect(course.elections.map(\.fault) == [0])
-        #expect((course.timeToFirst(.write, after: course.outages[0]) == nil) == failing.isEmpty)
-        #expect(course.writes.outages.isEmpty == failing.isEmpty)
+        #expect(limit.check(analysis).observed.description == "up to 4.0 s")
+        #expect(analysis.elections.map(\.fault) == [0])
+        #expect(
+            (analysis.timeToFirst(.write, after: analysis.outages[0]) == nil) == failing.isEmpty
+        )
+        #expect(analysis.writes.outages.isEmpty == failing.isEmpty)
     }
 
     @Test(arguments: [0..<0, 2_000..<6_000] as [Range<Int64>])
@@ -193,7 +195,7 @@ import Verdicts
     @Test func `a read of files after the load delays the final heal`() {
         var run = self.system(readingFor: 4_000, downtime: 60_000)
         run.event("loadEnd", [], at: 5_000)
-        #expect(run.course.startDelays == [5_000 * Self.millisecond..<7_900 * Self.millisecond])
+        #expect(run.analysis.startDelays == [5_000 * Self.millisecond..<7_900 * Self.millisecond])
     }
 
     @Test func `an outage is in doubt if the lab has lost the record of its delays`() {
@@ -201,7 +203,7 @@ import Verdicts
         run.event("doubt", [("reason", "labFailure"), ("text", "No delays.")], at: 9_000)
         // A set pools no samples of an Inconclusive run.
         let limit = TimeLimit(subject: .writeOutage, limit: 5_000 * Self.millisecond)
-        #expect(limit.check(run.course).status == .inconclusive)
+        #expect(limit.check(run.analysis).status == .inconclusive)
     }
 
     @Test func `requests that fail while the lab reads files violate no limit`() {
@@ -212,10 +214,10 @@ import Verdicts
             var expectations = Expectations()
             expectations.linearizable = false
             expectations.failedRequests = FailureLimit(limit)
-            let judgement = Judgement(of: run.history, held: expectations)
-            #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
-            #expect(judgement.caveats.map(\.kind) == [.delayedStart])
-            let advisesFewerFiles = judgement.remarks.contains { $0.hasSuffix("fewer files.") }
+            let evaluation = RunEvaluation(of: run.history, held: expectations)
+            #expect(evaluation.results.first { $0.name == .failedRequests }?.status == status)
+            #expect(evaluation.caveats.map(\.kind) == [.delayedStart])
+            let advisesFewerFiles = evaluation.remarks.contains { $0.hasSuffix("fewer files.") }
             #expect(advisesFewerFiles == (status == .inconclusive))
         }
     }
@@ -244,9 +246,9 @@ import Verdicts
             var expectations = Expectations()
             expectations.linearizable = false
             expectations.failedRequests = FailureLimit(limit)
-            let judgement = Judgement(of: run.history, held: expectations)
-            #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
-            #expect(judgement.caveats.map(\.kind).contains(.shortenedSteps) == isShortened)
+            let evaluation = RunEvaluation(of: run.history, held: expectations)
+            #expect(evaluation.results.first { $0.name == .failedRequests }?.status == status)
+            #expect(evaluation.caveats.map(\.kind).contains(.shortenedSteps) == isShortened)
         }
     }
 
@@ -261,9 +263,9 @@ import Verdicts
         var expectations = Expectations()
         expectations.linearizable = false
         expectations.failedRequests = FailureLimit("3%")
-        let judgement = Judgement(of: run.history, held: expectations)
-        #expect(judgement.results.first { $0.name == .failedRequests }?.status == status)
-        #expect(judgement.caveats.map(\.kind).contains(.shortenedSteps) == (status != .holds))
+        let evaluation = RunEvaluation(of: run.history, held: expectations)
+        #expect(evaluation.results.first { $0.name == .failedRequests }?.status == status)
+        #expect(evaluation.caveats.map(\.kind).contains(.shortenedSteps) == (status != .holds))
     }
 
     @Test func `the pause in which old-disk copies files is the lab's time`() throws {
@@ -272,7 +274,7 @@ import Verdicts
         run.event("member", [("member", "n1"), ("state", "paused")], at: 2_000)
         run.event("member", [("member", "n1"), ("state", "running")], at: 6_000)
         let limit = TimeLimit(subject: .writeOutage, limit: 1_000 * Self.millisecond)
-        #expect(limit.check(run.course).status == .inconclusive)
+        #expect(limit.check(run.analysis).status == .inconclusive)
     }
 
     @Test func `stalls without a break are an overload`() {
@@ -280,8 +282,8 @@ import Verdicts
         for end in stride(from: Int64(2_300), through: 7_000, by: 300) {
             run.event("delay", [("place", "client c1"), ("length", "400000000")], at: end)
         }
-        let course = run.course
-        #expect(course.writes.outages.map { $0.bounds.least / Self.millisecond } == [1_101])
+        let analysis = run.analysis
+        #expect(analysis.writes.outages.map { $0.bounds.least / Self.millisecond } == [1_101])
     }
 
     @Test func `a member's fault is over when its apiserver is back in the endpoint`() throws {
@@ -289,13 +291,13 @@ import Verdicts
         try run.fault("isolate n3", ["n3>n1", "n1>n3", "n3>n2", "n2>n3"], 2_000..<6_000)
         run.event("endpoint", [("apiserver", "api3"), ("state", "down")], at: 4_000)
         run.event("endpoint", [("apiserver", "api3"), ("state", "up")], at: 13_000)
-        #expect(run.course.outages.map(\.recoveryTime) == [7_000 * Self.millisecond])
+        #expect(run.analysis.outages.map(\.recoveryTime) == [7_000 * Self.millisecond])
     }
 
     @Test func `a restart has the failed requests until writes resume`() throws {
         var run = self.system(failing: 2_000..<5_000)
         try run.fault("restart n1", ["n1"], 2_000..<2_100)
-        #expect(run.course.outages.map(\.failedRequests.total.failed) == [150])
+        #expect(run.analysis.outages.map(\.failedRequests.total.failed) == [150])
     }
 
     @Test(arguments: [(Int64(50), RunStatus.violated), (200, .inconclusive)])
@@ -343,7 +345,9 @@ import Verdicts
                 history.complete(id, with: ValueAnswer(), at: time + 1)
             }
         }
-        #expect(RunCourse(of: history).writes.outages.map { $0.gap / Self.millisecond } == [4_000])
+        #expect(
+            RunAnalysis(of: history).writes.outages.map { $0.gap / Self.millisecond } == [4_000]
+        )
     }
 
     @Test(arguments: [0..<0, 2_000..<6_000] as [Range<Int64>])
@@ -359,13 +363,13 @@ import Verdicts
     @Test func `failing writes put a claimant in doubt, but are no failover`() throws {
         let run = self.system(failing: 2_000..<5_000)
         #expect(try self.results(run, .newLeaderWithin, 1_000, 4_000) == [.inconclusive, .holds])
-        #expect(run.course.vacancies.isEmpty)
+        #expect(run.analysis.vacancies.isEmpty)
     }
 
     @Test func `a claimant that serves without its replicas leads`() throws {
         var run = self.system(failing: 0..<0)
         try run.fault("kill @followers", ["n2", "n3"], 2_000..<9_000)
-        #expect(run.course.possibleVacancies.isEmpty)
+        #expect(run.analysis.possibleVacancies.isEmpty)
     }
 
     @Test func `writes that resume without a claimant show that an election may have ended`() throws
@@ -423,7 +427,7 @@ import Verdicts
                 ClientStartEvent(operation: id).event(at: (end - 1) * Self.millisecond)
             )
         }
-        let failures = run.course.failedRequests
+        let failures = run.analysis.failedRequests
         #expect(failures.total.failed == 5)
         #expect(failures.total.share < 0.01)
         #expect(failures.application.share < 0.01)
@@ -443,7 +447,7 @@ import Verdicts
     @Test func `a recovery that a starting client reports has no time`() throws {
         var run = self.system(failing: 2_000..<3_900, silent: 4_000..<8_000)
         try run.fault("pause n1", ["n1"], 2_000..<3_500)
-        #expect(run.course.outages[0].recoveryTime != nil)
+        #expect(run.analysis.outages[0].recoveryTime != nil)
         let calls = (3_900 * Self.millisecond)..<(4_000 * Self.millisecond)
         for id in run.history.operations.indices
         where calls.contains(run.history.operations[id].call) {
@@ -452,7 +456,7 @@ import Verdicts
                 ClientStartEvent(operation: id).event(at: 6_999 * Self.millisecond)
             )
         }
-        #expect(run.course.outages[0].recoveryTime == nil)
+        #expect(run.analysis.outages[0].recoveryTime == nil)
     }
 
     @Test(arguments: [(0..<0, false), (2_000..<3_900, true)] as [(Range<Int64>, Bool)])
@@ -470,7 +474,7 @@ import Verdicts
         )
         record.outcome = .ineffective
         run.history.events += record.events
-        #expect((run.course.outages[0].recoveryTime != nil) == hasRecovery)
+        #expect((run.analysis.outages[0].recoveryTime != nil) == hasRecovery)
     }
 
     @Test(arguments: [(true, "n1", 0), (false, "n1", 2), (true, "n3", 2)])
@@ -479,7 +483,7 @@ import Verdicts
         let claim = LeaderEvent(member: "n2", term: 3, mayBeStale: isStale)
         run.history.events.append(claim.event(at: 4_000 * Self.millisecond))
         run.leads(next, 4, at: 9_000)
-        #expect(run.course.elections.count == count)
+        #expect(run.analysis.elections.count == count)
     }
 
     /// Its halves may be a short and a long election, or two long ones.
@@ -490,8 +494,8 @@ import Verdicts
         run.leads("n2", 3, at: 4_000)
         run.leads("", 3, at: 5_000)
         run.leads("n3", 4, at: 9_000)
-        #expect(run.course.elections.map(\.interimClaims) == [1])
-        var samples = TimeSamples(of: run.course)
+        #expect(run.analysis.elections.map(\.interimClaims) == [1])
+        var samples = TimeSamples(of: run.analysis)
         samples.elections += (0..<shortElections).map { _ in TimeSample(1) }
         let limit = try #require(
             PercentileLimit(name: "newLeaderWithin.p50", limit: 2_500 * Self.millisecond)

@@ -8,7 +8,7 @@ import Verdicts
     private func doubts(of history: History) -> [Undecided] {
         var expectations = Expectations()
         (expectations.linearizable, expectations.progress) = (false, true)
-        return Judgement(of: history, held: expectations).undecided
+        return RunEvaluation(of: history, held: expectations).undecided
     }
 
     /// Records a request after all others.
@@ -108,7 +108,7 @@ import Verdicts
         self.send(History.retryLabel, write, isServed: true, in: &history)
         var expectations = Expectations()
         (expectations.linearizable, expectations.progress) = (false, true)
-        let results = Judgement(of: history, held: expectations).results
+        let results = RunEvaluation(of: history, held: expectations).results
         #expect(results.first { $0.name == .progress }?.status == .holds)
     }
 
@@ -152,7 +152,7 @@ import Verdicts
         let run = ClientLoad(keys: 1_000).run { time, _, key in
             (6_000..<10_000).contains(time) && key % 3 == 1 ? .refused : .served
         }
-        let outage = try #require(run.course.writes.outages.first)
+        let outage = try #require(run.analysis.writes.outages.first)
         #expect(outage.time.lowerBound >= 6_000 * TimedRun.millisecond)
         #expect(outage.bounds.status(under: 3_900 * TimedRun.millisecond) == .inconclusive)
     }

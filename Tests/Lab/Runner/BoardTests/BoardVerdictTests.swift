@@ -40,8 +40,11 @@ import Verdicts
         return history
     }
 
-    private func verdict(_ run: RunBoard, _ history: History, _ held: Expectations? = nil) -> String
-    {
+    private func verdict(
+        _ run: LiveRunState,
+        _ history: History,
+        _ held: Expectations? = nil
+    ) -> String {
         let tile = BoardTile.verdict(of: run.snapshot, history, heldTo: held)
         return "\(tile.tone?.rawValue ?? "plain"): \(tile.title), \(tile.detail)"
     }
@@ -56,7 +59,9 @@ import Verdicts
     }
 
     @Test func `the verdict counts only what was acknowledged and checked, and shows doubts`() {
-        let (run, history) = (RunBoard(), self.history([(0, nil), (10, 20), (30, 40), (50, 60)]))
+        let (run, history) = (
+            LiveRunState(), self.history([(0, nil), (10, 20), (30, 40), (50, 60)])
+        )
         #expect(self.verdict(run, history).hasPrefix("plain: Nothing checked"))
         run.checked(until: 45 * Self.millisecond)
         #expect(self.verdict(run, history) == "holds: No violation so far, 2 operations")
@@ -65,7 +70,7 @@ import Verdicts
     }
 
     @Test func `a run is not green with unchecked limits or an ineffective fault`() {
-        let (run, history) = (RunBoard(), self.history([(0, 10)]))
+        let (run, history) = (LiveRunState(), self.history([(0, 10)]))
         run.checked(until: .max)
         var held = Expectations()
         #expect(self.verdict(run, history, held).hasPrefix("holds"))
@@ -82,7 +87,7 @@ import Verdicts
         )
         func findings(until time: Int64) -> [Violation] {
             let known = history.asKnown(at: time * Self.millisecond)
-            return Judgement(of: known, held: .unspoken, effort: .brief).outcome.violations
+            return RunEvaluation(of: known, held: .unspoken, effort: .brief).outcome.violations
         }
         #expect(findings(until: 50).isEmpty)
         #expect(!findings(until: 60).isEmpty)
@@ -98,7 +103,7 @@ import Verdicts
     }
 
     @Test func `a run admits commands only during its load, and knows those in progress`() {
-        let run = RunBoard()
+        let run = LiveRunState()
         #expect(!run.beginCommand())
         run.enter(.load)
         #expect(run.beginCommand())

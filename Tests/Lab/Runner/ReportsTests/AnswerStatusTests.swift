@@ -61,7 +61,7 @@ import Verdicts
     }
 
     private func review(_ run: AssessedRun, hang: Range<Int64> = 0..<0) throws -> ClusterReview {
-        try #require(run.report(hang: hang).assessment.review)
+        try #require(run.report(hang: hang).overview.review)
     }
 
     private func approved(_ run: AssessedRun) throws -> [Answer.Question] {
@@ -131,7 +131,7 @@ import Verdicts
         var run = try self.run()
         run.error = error
         run.asksAllMembers = true
-        let outages = run.report(hang: 5_000..<6_000).judgement.course.writes.outages
+        let outages = run.report(hang: 5_000..<6_000).evaluation.analysis.writes.outages
         let outage = try #require(outages.first)
         #expect(outage.unknown.isEmpty)
     }
@@ -224,7 +224,7 @@ import Verdicts
     ) throws {
         var run = try self.run()
         run.add(Undecided(.noRecovery, "No recovery."), at: 1_950)
-        let answers = run.report(through: servers).assessment.review?.answers
+        let answers = run.report(through: servers).overview.review?.answers
         #expect(answers?.first { $0.question == .failures }?.status == status)
     }
 

@@ -115,10 +115,10 @@ struct AssessedRun {
         }
         history.events.sort { $0.time < $1.time }
         let hasRestore = !history.events(of: RestoreEvent.self).isEmpty
-        let restores = hasRestore ? Judgement(of: history, held: Expectations()).restores : []
+        let restores = hasRestore ? RunEvaluation(of: history, held: Expectations()).restores : []
         return RunReport(
-            Judgement(
-                course: RunCourse(of: history),
+            RunEvaluation(
+                analysis: RunAnalysis(of: history),
                 outcome: CheckOutcome(),
                 results: self.results,
                 restores: restores

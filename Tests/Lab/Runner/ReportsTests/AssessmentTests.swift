@@ -24,16 +24,16 @@ import Verdicts
     @Test func `full redundancy counts from the heal, and needs every voter`() throws {
         var run = AssessedRun()
         try run.fault("pause n2", on: ["n2"], 1_000..<3_000)
-        #expect(run.report().assessment.events[0].redundancy == .notObserved)
+        #expect(run.report().overview.events[0].redundancy == .notObserved)
         run.add(CatchUpEvent(member: "n2"), at: 3_700)
         try run.fault("cut n2 n3", on: ["n2>n3", "n3>n2"], 5_000..<6_000)
         #expect(
-            run.report().assessment.events.map(\.redundancy) == [
+            run.report().overview.events.map(\.redundancy) == [
                 .restored(after: 700_000_000), .kept,
             ]
         )
         try run.fault("pause n3", on: ["n3"], 2_000..<4_000)
-        #expect(run.report().assessment.events[0].redundancy == .notObserved)
+        #expect(run.report().overview.events[0].redundancy == .notObserved)
     }
 
     @Test func `a replacement restores redundancy only when it votes`() throws {
@@ -44,13 +44,13 @@ import Verdicts
         run.add(MemberStateEvent(.exited, of: "n3"), at: 1_200)
         run.add(MemberStateEvent(.started, of: "n3"), at: 2_000)
         run.add(CatchUpEvent(member: "n3"), at: 3_000)
-        #expect(run.report().assessment.events[0].redundancy == .reduced)
+        #expect(run.report().overview.events[0].redundancy == .reduced)
         run.add(VotersEvent(members: ["n1", "n2", "n3"]), at: 4_500)
-        #expect(run.report().assessment.events[0].redundancy == .restored(after: 3_500_000_000))
+        #expect(run.report().overview.events[0].redundancy == .restored(after: 3_500_000_000))
     }
 
     @Test func `a count of lost writes needs the checks, or a restore`() {
-        #expect(OperationsRun.report().assessment.events.compactMap(\.lostWrites) == [20])
+        #expect(OperationsRun.report().overview.events.compactMap(\.lostWrites) == [20])
         let counts = [(SmallRun.Variant.holds, 0), (.holds, 2), (.violated, 0)].map {
             variant,
             lost in
@@ -67,7 +67,7 @@ import Verdicts
                 faults: small.faults,
                 expectations: small.expectations + [check],
                 details: small.details
-            ).assessment.events[0].lostWrites
+            ).overview.events[0].lostWrites
         }
         #expect(counts == [0, nil, nil])
     }
@@ -87,10 +87,10 @@ import Verdicts
     }
 
     @Test func `a request without a response waited for the client timeout`() {
-        let course = AssessedRun(["clientTimeout": "5000000000"]).report(hang: 4_000..<9_000)
-            .judgement.course
-        #expect(course.failedRequests.total.text == "25.0%")
-        #expect(course.writes.outages.map(\.time.count) == [5_002_000_000])
+        let analysis = AssessedRun(["clientTimeout": "5000000000"]).report(hang: 4_000..<9_000)
+            .evaluation.analysis
+        #expect(analysis.failedRequests.total.text == "25.0%")
+        #expect(analysis.writes.outages.map(\.time.count) == [5_002_000_000])
     }
 
     @Test func `apiservers have figures of their own, and are no members`() throws {
@@ -126,12 +126,12 @@ import Verdicts
     @Test func `one waiting request is an outage at a member and at an apiserver`() {
         let run = AssessedRun(["apiservers": "api1"])
         let counts = ["n1", "api1"].map {
-            run.report(through: [$0], hang: 4_000..<4_300).judgement.course.writes.outages.count
+            run.report(through: [$0], hang: 4_000..<4_300).evaluation.analysis.writes.outages.count
         }
         #expect(counts == [1, 1])
         let long = AssessedRun(["apiservers": "api1", "clientTimeout": "5000000000"])
         #expect(
-            long.report(through: ["api1"], hang: 4_000..<9_000).judgement.course.writes.outages
+            long.report(through: ["api1"], hang: 4_000..<9_000).evaluation.analysis.writes.outages
                 .count == 1
         )
     }
@@ -181,8 +181,8 @@ import Verdicts
         run.add(UnsupportedEvent(step: "slow-disk <u>", reason: "no FUSE <u>"), at: 0)
         var details = RunDetails()
         (details.title, details.description) = ("My title <u>", "My purpose <u>")
-        let report = RunReport(run.report().judgement, details: details)
-        #expect(report.assessment.findings.map(\.kind) == [.zoneQuorum, .alarm, .roundTrip])
+        let report = RunReport(run.report().evaluation, details: details)
+        #expect(report.overview.findings.map(\.kind) == [.zoneQuorum, .alarm, .roundTrip])
         let text = report.text(as: form)
         for part in [
             "504 MB", "grew to 2.1 GB", "b–c 2.50 ms", "not run: no FUSE", "My title", "My purpose",

@@ -37,8 +37,12 @@ struct CounterModel: ValueModel {
 
     func workload(_: WorkloadOptions, clients _: Int, seed _: UInt64) -> any Workload { Load() }
 
-    func check(_ course: RunCourse, held _: Expectations, effort _: Judgement.Effort) -> DataCheck {
-        let history = course.history
+    func check(
+        _ analysis: RunAnalysis,
+        held _: Expectations,
+        effort _: RunEvaluation.Effort
+    ) -> DataCheck {
+        let history = analysis.history
         let violations = history.operations.indices.compactMap {
             self.violation(of: $0, in: history)
         }

@@ -39,12 +39,12 @@ import Workloads
         return writer.buffer
     }
 
-    private func judgement(countingUpTo limit: Int) throws -> Judgement {
+    private func evaluation(countingUpTo limit: Int) throws -> RunEvaluation {
         let history = try HistoryReader.read(
             self.record(countingUpTo: limit),
             verbs: self.model.verbs
         )
-        return Judgement(
+        return RunEvaluation(
             of: history,
             held: RunRecord(ofFile: history).expectations,
             model: self.model
@@ -52,15 +52,15 @@ import Workloads
     }
 
     @Test func `a correct counter holds`() throws {
-        let judgement = try self.judgement(countingUpTo: .max)
-        #expect(judgement.status == .holds)
-        #expect(judgement.result.lines[0].contains("all earlier increments (10 reads, 10 writes)"))
+        let evaluation = try self.evaluation(countingUpTo: .max)
+        #expect(evaluation.status == .holds)
+        #expect(evaluation.result.lines[0].contains("all earlier increments (10 reads, 10 writes)"))
     }
 
     @Test func `a lost increment appears in every form of the report`() throws {
-        let judgement = try self.judgement(countingUpTo: 3)
-        #expect(judgement.outcome.violations.map(\.witness) == [[6, 7]])
-        let report = RunReport(judgement, details: RunDetails())
+        let evaluation = try self.evaluation(countingUpTo: 3)
+        #expect(evaluation.outcome.violations.map(\.witness) == [[6, 7]])
+        let report = RunReport(evaluation, details: RunDetails())
         for form in ReportForm.allCases {
             #expect(report.text(as: form).contains("A count lacks an acknowledged increment."))
         }

@@ -28,11 +28,11 @@ import Verdicts
 
     @Test func `a third of the requests fail, which is no outage`() throws {
         let report = try self.run().report(through: ["endpoint"], scattered: Self.fault)
-        let course = report.judgement.course
-        #expect(abs(course.outages[0].failedRequests.application.share - 0.33) < 0.02)
-        #expect(course.writes.outages.isEmpty)
+        let analysis = report.evaluation.analysis
+        #expect(abs(analysis.outages[0].failedRequests.application.share - 0.33) < 0.02)
+        #expect(analysis.writes.outages.isEmpty)
         #expect(report.text(as: .markdown).contains("28.0% of all requests failed"))
-        let answer = try #require(report.assessment.review?.answers.last)
+        let answer = try #require(report.overview.review?.answers.last)
         #expect(answer.text.contains("TCP check took no apiserver out"))
     }
 
@@ -47,14 +47,14 @@ import Verdicts
         _ isAdvised: Bool
     ) throws {
         let report = try self.run(header).report(through: ["endpoint"], scattered: Self.fault)
-        #expect(report.assessment.review?.edits == (isAdvised ? [.setEndpointCheck(.readyz)] : []))
+        #expect(report.overview.review?.edits == (isAdvised ? [.setEndpointCheck(.readyz)] : []))
     }
 
     @Test(arguments: [false, true])
     func `the advised check has its condition`(_ refusesAnonymous: Bool) throws {
         let run = try self.run(refusesAnonymous ? ["anonymousAuth": "no"] : [:])
         let report = run.report(through: ["endpoint"], scattered: Self.fault)
-        let advice = try #require(report.assessment.review?.advice.first)
+        let advice = try #require(report.overview.review?.advice.first)
         #expect(advice.change.contains("client certificate") && advice.change.contains("401"))
         #expect(advice.change.contains("If they refuse anonymous access") != refusesAnonymous)
         #expect(advice.edits.contains(.addEndpointCertificate) == refusesAnonymous)
@@ -75,10 +75,10 @@ import Verdicts
             at: end
         )
         let report = run.report(through: ["endpoint"], scattered: Self.fault)
-        let failures = report.judgement.course.outages[0].failedRequests
+        let failures = report.evaluation.analysis.outages[0].failedRequests
         #expect(failures.application.text.contains("unknown") == isUnknown)
         #expect(failures.total.isUnknown == isUnknown)
-        #expect(run.report(through: ["endpoint"]).assessment.endpoint?.failedRequests?.text == "0%")
+        #expect(run.report(through: ["endpoint"]).overview.endpoint?.failedRequests?.text == "0%")
     }
 
     @Test func `a check that did no harm gets no advice`() throws {
@@ -90,7 +90,7 @@ import Verdicts
         ]
         run.add(EndpointEvent(.down, of: "api3"), at: 15_000)
         reports.append(run.report(through: ["endpoint"], scattered: 1_000..<15_000))
-        for report in reports { #expect(report.assessment.review?.edits == []) }
+        for report in reports { #expect(report.overview.review?.edits == []) }
     }
 
     @Test func `a removal lasts until a check passes or HAProxy restarts`() throws {
@@ -102,7 +102,7 @@ import Verdicts
         run.add(ComponentEvent(.restarted, of: "endpoint"), at: 7_000)
         run.add(EndpointEvent(.down, of: "api3"), at: 8_000)
         let report = run.report(through: ["endpoint"])
-        let times = try #require(report.assessment.endpoint).removals.map { removal in
+        let times = try #require(report.overview.endpoint).removals.map { removal in
             [removal.start, removal.end].map { $0.map { $0 / 1_000_000 } }
         }
         #expect(times == [[nil, 500], [4_000, 5_000], [6_000, 7_000], [8_000, nil]])
@@ -115,10 +115,10 @@ import Verdicts
         try run.fault("kill api3", on: ["api3"], 18_500..<19_000)
         run.add(EndpointEvent(.down, of: "api3"), at: 18_700)
         if let time { run.add(EndpointEvent(.up, of: "api3"), at: time) }
-        let course = run.report(through: ["endpoint", "api3"]).judgement.course
-        let kills = course.outages.filter { course.faults[$0.fault].resolved == ["api3"] }
+        let analysis = run.report(through: ["endpoint", "api3"]).evaluation.analysis
+        let kills = analysis.outages.filter { analysis.faults[$0.fault].resolved == ["api3"] }
         let outage = try #require(kills.first)
-        let healed = try #require(course.faults[outage.fault].end)
+        let healed = try #require(analysis.faults[outage.fault].end)
         let expected: Int64? = time.map { $0 * 1_000_000 - healed }
         #expect(outage.recoveryTime == expected)
     }
@@ -135,14 +135,14 @@ import Verdicts
             run.add(EndpointEvent(.down, of: "api3"), at: 19_500)
             run.add(EndpointEvent(.up, of: "api3"), at: 19_700)
         }
-        let course = run.report(through: ["endpoint", "api3"]).judgement.course
-        #expect(try #require(course.outages.last).recoveryTime == nil)
+        let analysis = run.report(through: ["endpoint", "api3"]).evaluation.analysis
+        #expect(try #require(analysis.outages.last).recoveryTime == nil)
     }
 
     @Test func `a load on the members has no figure for the endpoint`() throws {
         let report = try self.run(["apiservers": ""]).report(scattered: Self.fault)
-        #expect(try #require(report.assessment.endpoint).failedRequests == nil)
-        #expect(report.assessment.review?.edits == [])
+        #expect(try #require(report.overview.endpoint).failedRequests == nil)
+        #expect(report.overview.review?.edits == [])
     }
 
     @Test func `a change of state is read from HAProxy's log`() {

@@ -21,7 +21,7 @@ import Verdicts
             }
         }
 
-        var judgement: Judgement {
+        var evaluation: RunEvaluation {
             var expectations = Expectations()
             expectations.lostAcks = nil
             var known = CheckOutcome()
@@ -40,7 +40,7 @@ import Verdicts
             }
             let hasLoss = [.lostWrite, .crashesAndLoss].contains(self)
             let history = SmallRun.report(hasLoss ? .violated : .holds).history
-            return Judgement(of: history, held: expectations, known: known)
+            return RunEvaluation(of: history, held: expectations, known: known)
         }
     }
 
@@ -53,13 +53,13 @@ import Verdicts
 
     @Test(arguments: Run.allCases)
     func `shuffled checks give the same status and the same reports`(_ run: Run) {
-        let judgement = run.judgement
-        #expect(judgement.status == run.status)
-        let expected = self.texts(of: RunReport(judgement, details: RunDetails()))
+        let evaluation = run.evaluation
+        #expect(evaluation.status == run.status)
+        let expected = self.texts(of: RunReport(evaluation, details: RunDetails()))
         var random = SeededRandom(seed: 1)
         for _ in 0..<5 {
-            let checks = judgement.findings.checks.shuffled(using: &random)
-            let shuffled = Judgement(judgement, findings: Findings(numbering: checks))
+            let checks = evaluation.findings.checks.shuffled(using: &random)
+            let shuffled = RunEvaluation(evaluation, findings: Findings(numbering: checks))
             #expect(shuffled.status == run.status)
             #expect(self.texts(of: RunReport(shuffled, details: RunDetails())) == expected)
         }
@@ -67,16 +67,16 @@ import Verdicts
 
     @Test(arguments: Run.allCases)
     func `one word for every finding changes no status, violation or reason for doubt`(_ run: Run) {
-        let judgement = run.judgement
-        let checks = judgement.findings.checks.map { check in
+        let evaluation = run.evaluation
+        let checks = evaluation.findings.checks.map { check in
             var check = check
             check.expectation?.sentence = "word"
             for index in check.violations.indices { check.violations[index].sentence = "word" }
             for index in check.doubts.indices { check.doubts[index].sentence = "word" }
             return check
         }
-        let result = judgement.result
-        let reworded = Judgement(judgement, findings: Findings(numbering: checks)).result
+        let result = evaluation.result
+        let reworded = RunEvaluation(evaluation, findings: Findings(numbering: checks)).result
         #expect(reworded.status == run.status)
         #expect(reworded.checks.map(\.status) == result.checks.map(\.status))
         #expect(reworded.violations.map(\.kind) == result.violations.map(\.kind))
@@ -88,7 +88,7 @@ import Verdicts
     /// A renderer that compared sentences would print equal ones less often than different ones.
     @Test(arguments: Run.allCases)
     func `one word for every sentence changes the structure of no report`(_ run: Run) {
-        let report = RunReport(run.judgement, details: RunDetails())
+        let report = RunReport(run.evaluation, details: RunDetails())
         var (same, different) = (report, report)
         var count = 1_000
         same.result.reword { "Word1000" }
@@ -104,7 +104,7 @@ import Verdicts
     }
 
     @Test func `a finding that a check states is printed once, and any other has its own line`() {
-        let lines = Run.crashesAndLoss.judgement.result.lines.filter { $0.hasPrefix("  FAIL") }
+        let lines = Run.crashesAndLoss.evaluation.result.lines.filter { $0.hasPrefix("  FAIL") }
         #expect(lines.count == 2)
         #expect(lines.last == "  FAIL n1 died.")
     }

@@ -13,7 +13,7 @@ extension RunReport {
         expectations: [ExpectationResult] = [],
         details: RunDetails
     ) {
-        let course = RunCourse(of: history, faults: faults)
+        let analysis = RunAnalysis(of: history, faults: faults)
         var checks = CheckerResults()
         if case .count(let lost) = expectations.first(where: { $0.name == .lostAcks })?.observed {
             checks.lostWrites = Array(0..<lost)
@@ -25,7 +25,12 @@ extension RunReport {
             expectations[order].violation = outcome.violations.first
         }
         self.init(
-            Judgement(course: course, outcome: outcome, results: expectations, checks: checks),
+            RunEvaluation(
+                analysis: analysis,
+                outcome: outcome,
+                results: expectations,
+                checks: checks
+            ),
             details: details
         )
     }

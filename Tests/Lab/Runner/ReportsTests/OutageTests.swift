@@ -102,7 +102,7 @@ import Timelines
         history.events.removeAll { $0.name != "agreement" && $0.time > SmallRun.nanoseconds(1) }
         var pause = SmallRun.report().faults[0]
         pause.fault = .pause(.leader)
-        let outage = try #require(RunCourse(of: history, faults: [pause]).outages.first)
+        let outage = try #require(RunAnalysis(of: history, faults: [pause]).outages.first)
         #expect(outage.leadership == .kept(member: "n1"))
         #expect(outage.termsBurnt == 0)
     }
@@ -117,7 +117,7 @@ import Timelines
         fault.resolved = ["n1>n3", "n3>n1"]
         var history = small.history
         history.events.removeAll { $0.name == "member" }
-        let report = RunCourse(of: history, faults: [fault])
+        let report = RunAnalysis(of: history, faults: [fault])
         // It is seen to be lost at 2.05 s.
         #expect(report.outages.first?.leadership == .changed(member: "n2", term: 4))
         #expect(report.outages.first?.timeWithoutLeader == SmallRun.nanoseconds(0.95))

@@ -23,9 +23,9 @@ import Verdicts
             var history = SmallRun.history()
             history.header = HeaderKey.fields([.program: "./service"])
             history.events.append(ProgramEvent(kind, of: "app1", at: 0, text: "x").event(at: 0))
-            let judgement = Judgement(of: history, held: .unspoken)
-            #expect(judgement.results.contains { $0.name == .takeovers } == (kind == .act))
-            let text = RunReport(judgement, details: RunDetails()).text(as: .junit)
+            let evaluation = RunEvaluation(of: history, held: .unspoken)
+            #expect(evaluation.results.contains { $0.name == .takeovers } == (kind == .act))
+            let text = RunReport(evaluation, details: RunDetails()).text(as: .junit)
             return text.matches(of: /<testcase .*? name="(.*?)"/).map { String($0.1) }.sorted()
         }
         #expect(Set(all).count == 1)

@@ -42,11 +42,11 @@ import Testing
     }
 
     private func advice(_ run: AssessedRun) -> [Advice.Kind]? {
-        run.report().assessment.review?.advice.map(\.kind)
+        run.report().overview.review?.advice.map(\.kind)
     }
 
     private func answer(_ question: Answer.Question, _ report: RunReport) throws -> Answer {
-        try #require(report.assessment.review?.answers.first { $0.question == question })
+        try #require(report.overview.review?.answers.first { $0.question == question })
     }
 
     @Test(
@@ -105,7 +105,7 @@ import Testing
             )
         }
         let edits: [ClusterEdit] = problem == .dataPlaceUnknown ? [] : [.correctBootstrap(problem)]
-        #expect(report.assessment.review?.edits == edits)
+        #expect(report.overview.review?.edits == edits)
     }
 
     @Test(arguments: [(3, []), (19, []), (20, [.startupProbe])] as [(Int64, [Advice.Kind])])
@@ -173,7 +173,7 @@ import Testing
         let report = try self.run([
             "release": release, "livenessCheck": "/health", "advisedCommand": "tern run it",
         ]).report()
-        #expect(report.assessment.review?.edits == [.setCheck(.liveness, path: path)])
+        #expect(report.overview.review?.edits == [.setCheck(.liveness, path: path)])
         #expect(report.text(as: .markdown).contains("To assess it: tern run it"))
         #expect(self.advice(try self.run(["release": release, "livenessCheck": path])) == [])
     }
@@ -213,7 +213,7 @@ import Testing
         try run.fault("isolate n3", on: ["n3"], 5_000..<17_000)
         run.add(ContainerEvent(.livenessKill, of: "n3", value: 1), at: 6_000)
         run.add(ContainerEvent(.answered, of: "n3", value: 11_500_000_000), at: 17_500)
-        let advice = try #require(run.report().assessment.review?.advice)
+        let advice = try #require(run.report().overview.review?.advice)
         #expect(
             advice.map(\.kind) == [.livenessProbe] && advice[0].evidence.contains("It killed n3")
         )
@@ -256,7 +256,7 @@ import Testing
             try self.answer(.failures, report).text
                 == "Not tested, because the database reached its quota."
         )
-        #expect(report.assessment.review?.advice.map(\.kind) == [.quota])
+        #expect(report.overview.review?.advice.map(\.kind) == [.quota])
     }
 
     @Test func `the disk's limit is the first rung with failures`() throws {

@@ -32,7 +32,7 @@ import Verdicts
             history.events[event].fields.append(.init("n4", "9af2"))
         }
         let words = CheckText(RunRecord(ofFile: history))
-        #expect(words.judgement.status == .violated)
+        #expect(words.evaluation.status == .violated)
         #expect(words.text.contains("The members hold different data."))
         #expect(words.json.contains("The members hold different data."))
     }

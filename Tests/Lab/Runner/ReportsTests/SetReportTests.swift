@@ -328,7 +328,7 @@ import Verdicts
         var details = RunDetails()
         (details.store, details.kubernetes) = ("etcd 3.5.16", "v1.31")
         let report = RunReport(
-            run.report(through: ["api1", "api2"], hang: 7_000..<9_000).judgement,
+            run.report(through: ["api1", "api2"], hang: 7_000..<9_000).evaluation,
             details: details
         )
         let directory = try TemporaryDirectory()

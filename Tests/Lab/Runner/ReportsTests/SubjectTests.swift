@@ -20,7 +20,7 @@ import Verdicts
     }
 
     private func page(of history: History) -> String {
-        RunReport(RunRecord(ofFile: history).judgement(), details: RunDetails()).text(as: .html)
+        RunReport(RunRecord(ofFile: history).evaluation(), details: RunDetails()).text(as: .html)
     }
 
     @Test func `is written again with only a new version and an end`() throws {
@@ -32,8 +32,8 @@ import Verdicts
     }
 
     @Test func `its verbs choose the model without a workload`() throws {
-        let judgement = RunRecord(ofFile: try self.history()).judgement()
-        #expect(judgement.results.map(\.name) == [.set] && judgement.status == .violated)
+        let evaluation = RunRecord(ofFile: try self.history()).evaluation()
+        #expect(evaluation.results.map(\.name) == [.set] && evaluation.status == .violated)
     }
 
     @Test func `a client's error does not pass for one of etcd`() throws {

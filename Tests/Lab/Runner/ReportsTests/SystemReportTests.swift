@@ -27,10 +27,10 @@ import Verdicts
         let kinds: [FaultKind] = [
             .kill, .upgrade, .corrupt, .emptyDisk, .namedOperation, .defrag, .clock,
         ]
-        let store = FaultCoverage(of: try self.report([:]).judgement.course)
+        let store = FaultCoverage(of: try self.report([:]).evaluation.analysis)
         #expect(kinds.filter { !store.unused.contains($0) } == [.emptyDisk, .namedOperation])
         let system = FaultCoverage(
-            of: try self.report(["system": "toy", "lacks": "leader"]).judgement.course
+            of: try self.report(["system": "toy", "lacks": "leader"]).evaluation.analysis
         )
         #expect(kinds.filter { !system.unused.contains($0) } == [.defrag])
         #expect(system.roles == [.member] && system.rows.map(\.hits) == [[.member: 1]])

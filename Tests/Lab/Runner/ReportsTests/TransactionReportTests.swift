@@ -17,10 +17,13 @@ import Verdicts
         self.text = try String(contentsOf: file, encoding: .utf8)
     }
 
-    private func judgement(of text: String, at level: IsolationLevel? = nil) throws -> Judgement {
+    private func evaluation(
+        of text: String,
+        at level: IsolationLevel? = nil
+    ) throws -> RunEvaluation {
         var record = RunRecord(ofFile: try HistoryReader.read(Array(text.utf8)))
         if let level { record.expect(level) }
-        return record.judgement()
+        return record.evaluation()
     }
 
     @Test func `is written again with only a new version and an end`() throws {
@@ -34,32 +37,32 @@ import Verdicts
     @Test(arguments: [("[[],[]]", "[[]]"), ("readList", "cas"), (#","value":"a""#, "")])
     func `is refused if a step or a result is damaged`(old: String, new: String) {
         #expect(throws: HistoryError.self) {
-            try self.judgement(of: self.text.replacing(old, with: new))
+            try self.evaluation(of: self.text.replacing(old, with: new))
         }
     }
 
     @Test func `violates its recorded level, and names the strongest that it meets`() throws {
-        let judgement = try self.judgement(of: self.text)
-        #expect(judgement.outcome.violations.map(\.name) == ["G2-item"])
-        #expect(judgement.results.first?.observed == .isolation(.snapshot))
-        #expect(try self.judgement(of: self.text, at: .snapshot).status == .holds)
+        let evaluation = try self.evaluation(of: self.text)
+        #expect(evaluation.outcome.violations.map(\.name) == ["G2-item"])
+        #expect(evaluation.results.first?.observed == .isolation(.snapshot))
+        #expect(try self.evaluation(of: self.text, at: .snapshot).status == .holds)
     }
 
     @Test(arguments: IsolationLevel.allCases)
     func `has a lost write at every level if the final read misses an append`(
         level: IsolationLevel
     ) throws {
-        let judgement = try self.judgement(
+        let evaluation = try self.evaluation(
             of: self.text.replacing(#"["a"]"#, with: "[]"),
             at: level
         )
-        #expect(judgement.outcome.violations.first?.kind == .lostWrite)
+        #expect(evaluation.outcome.violations.first?.kind == .lostWrite)
     }
 
     @Test func `counts an abort as a failed request only without a conflict`() throws {
-        #expect(try self.judgement(of: self.text).course.failedRequests.total.failed == 0)
+        #expect(try self.evaluation(of: self.text).analysis.failedRequests.total.failed == 0)
         let refused = self.text.replacing(History.aborted, with: "refused")
-        #expect(try self.judgement(of: refused).course.failedRequests.total.failed == 1)
+        #expect(try self.evaluation(of: refused).analysis.failedRequests.total.failed == 1)
     }
 
     @Test(arguments: ["append", "other"])
@@ -71,12 +74,12 @@ import Verdicts
 
             """
         }
-        let judgement = try self.judgement(of: self.text + aborts.joined(), at: .snapshot)
-        #expect(judgement.results.first?.status == .inconclusive)
+        let evaluation = try self.evaluation(of: self.text + aborts.joined(), at: .snapshot)
+        #expect(evaluation.results.first?.status == .inconclusive)
     }
 
     @Test func `has its cycle in the page, where values stay text`() throws {
-        let page = RunReport(try self.judgement(of: self.text), details: RunDetails()).text(
+        let page = RunReport(try self.evaluation(of: self.text), details: RunDetails()).text(
             as: .html
         )
         #expect(

@@ -38,11 +38,11 @@ import Verdicts
         (violation.feature, violation.witness) = (
             feature, witness ?? [history.operations.count - 1]
         )
-        let judgement = Judgement(
-            course: RunCourse(of: history, faults: records),
+        let evaluation = RunEvaluation(
+            analysis: RunAnalysis(of: history, faults: records),
             outcome: CheckOutcome(violations: [violation])
         )
-        return Symptom.all(in: judgement).first?.name
+        return Symptom.all(in: evaluation).first?.name
     }
 
     /// Adds a put that was answered at a revision, or that failed on a read of a compacted revision.

@@ -35,7 +35,7 @@ import Timelines
             history.header = [.init("system", "toy")]
             let digest = StateDigest(member: "a1", service: "a", position: position, digest: "x")
             history.events = [digest.event(at: 1)]
-            memory.learn(from: RunCourse(of: history), logs: [])
+            memory.learn(from: RunAnalysis(of: history), logs: [])
             #expect(memory.hasDigests != lacksDigests)
         }
     }

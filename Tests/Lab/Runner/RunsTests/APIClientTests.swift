@@ -39,6 +39,6 @@ import Verdicts
         )
         history.keyValues[history.results[read.results.lowerBound].keyValues.lowerBound]
             .modRevision -= 1
-        #expect(Judgement(of: history, held: held).status == .violated)
+        #expect(RunEvaluation(of: history, held: held).status == .violated)
     }
 }

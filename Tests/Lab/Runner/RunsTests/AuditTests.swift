@@ -48,11 +48,11 @@ import Verdicts
             requestedStart: 1,
             probes: [ProbeResult(phase: .after, name: ProbeResult.undoName, passed: false)]
         )
-        let judgement = Judgement(
-            course: RunCourse(of: history, faults: [record]),
+        let evaluation = RunEvaluation(
+            analysis: RunAnalysis(of: history, faults: [record]),
             outcome: CheckOutcome(violations: [])
         )
-        #expect(Symptom.all(in: judgement).map(\.name) == symptoms)
+        #expect(Symptom.all(in: evaluation).map(\.name) == symptoms)
     }
 
     @Test(arguments: [true, false])
@@ -68,11 +68,11 @@ import Verdicts
             requestedEnd: 2,
             probes: isSpared ? [.spared("n1", "was left unchanged")] : []
         )
-        let judgement = Judgement(
-            course: RunCourse(of: history, faults: [record]),
+        let evaluation = RunEvaluation(
+            analysis: RunAnalysis(of: history, faults: [record]),
             outcome: CheckOutcome(violations: [])
         )
-        #expect(Symptom.all(in: judgement).map(\.name) == (isSpared ? ["defrag-failed"] : []))
+        #expect(Symptom.all(in: evaluation).map(\.name) == (isSpared ? ["defrag-failed"] : []))
     }
 
     @Test(arguments: [("move-leader db2", ["no-recovery"]), ("replace db2", [])])
@@ -84,11 +84,11 @@ import Verdicts
         history.header = [.init("system", "toy")]
         var record = FaultRecord(id: 1, fault: try Fault(parsing: step), requestedStart: 1)
         record.outcome = .ineffective
-        let judgement = Judgement(
-            course: RunCourse(of: history, faults: [record]),
+        let evaluation = RunEvaluation(
+            analysis: RunAnalysis(of: history, faults: [record]),
             outcome: CheckOutcome(undecided: [Undecided(.noRecovery, "No recovery.")])
         )
-        #expect(Symptom.all(in: judgement).map(\.name) == symptoms)
+        #expect(Symptom.all(in: evaluation).map(\.name) == symptoms)
     }
 
     /// etcd 3.4 does not check the permissions of every request.

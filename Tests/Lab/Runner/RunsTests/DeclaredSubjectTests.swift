@@ -44,7 +44,7 @@ import Verdicts
             print(json.dumps({"id": request["id"], "outcome": "ok", **result}), flush=True)
         """
 
-    private func run(declaring key: String, _ fault: String) async throws -> Judgement {
+    private func run(declaring key: String, _ fault: String) async throws -> RunEvaluation {
         let shell = try Shell(
             experiment: """
                 workload: {kind: set}
@@ -71,27 +71,27 @@ import Verdicts
         try shell.write(Self.client, to: "client.py")
         let result = try await shell.tern("run", "try.yaml")
         #expect(result.status == 0, "\(result.output)\(result.errors)")
-        return RunRecord(ofFile: try shell.history()).judgement()
+        return RunRecord(ofFile: try shell.history()).evaluation()
     }
 
     @Test func `with a quorum and no terms, the time without a majority does not count`()
         async throws
     {
-        let course = try await self.run(declaring: "quorum: majority", "kill @followers").course
-        let outage = try #require(course.writes.longestOutage(during: 0..<course.duration))
-        #expect(course.majority.gaps.count == 1)
-        #expect(course.writes.outages.contains { $0.withoutQuorum > 3_000_000_000 })
+        let analysis = try await self.run(declaring: "quorum: majority", "kill @followers").analysis
+        let outage = try #require(analysis.writes.longestOutage(during: 0..<analysis.duration))
+        #expect(analysis.majority.gaps.count == 1)
+        #expect(analysis.writes.outages.contains { $0.withoutQuorum > 3_000_000_000 })
         #expect(outage.counted.length < 3_000_000_000)
-        #expect(course.timeline.leaders.allSatisfy { course.timeline.terms[$0.term] == nil })
+        #expect(analysis.timeline.leaders.allSatisfy { analysis.timeline.terms[$0.term] == nil })
     }
 
     @Test func `with terms and no quorum, the report has its terms`() async throws {
-        let judgement = try await self.run(declaring: "terms: true", "kill @leader")
-        let course = judgement.course
-        let leaders = course.timeline.leaders.filter { !$0.member.isEmpty }
-        #expect(leaders.map { course.timeline.terms[$0.term] } == [10, 20])
-        #expect(course.outages.map(\.termsBurnt) == [10] && !course.timeline.hasQuorums)
-        let report = RunReport(judgement, details: RunDetails())
+        let evaluation = try await self.run(declaring: "terms: true", "kill @leader")
+        let analysis = evaluation.analysis
+        let leaders = analysis.timeline.leaders.filter { !$0.member.isEmpty }
+        #expect(leaders.map { analysis.timeline.terms[$0.term] } == [10, 20])
+        #expect(analysis.outages.map(\.termsBurnt) == [10] && !analysis.timeline.hasQuorums)
+        let report = RunReport(evaluation, details: RunDetails())
         #expect(report.text(as: .markdown).contains("term 20"))
         #expect(report.text(as: .json).contains(/"term": ?20/))
     }

@@ -166,11 +166,11 @@ import Verdicts
             experiment:
                 "rate: 20\nduration: 3s\nsequential: true\nschedule: [{at: 200ms, fault: power-loss @leader, for: 1s}]\nflags: {election-timeout: 3000}"
         )
-        let course = RunCourse(of: try await shell.run(store: "tern"))
-        let fault = try #require(course.faults.first)
+        let analysis = RunAnalysis(of: try await shell.run(store: "tern"))
+        let fault = try #require(analysis.faults.first)
         let early = fault.start..<fault.start + 900_000_000
         #expect(
-            !course.timeline.leaders.contains {
+            !analysis.timeline.leaders.contains {
                 !$0.member.isEmpty && early.contains($0.time.lowerBound)
             }
         )

@@ -53,10 +53,10 @@ import Timelines
         let elected = try Files.readText(shell.path("elected")).split(separator: "\n").map(
             String.init
         )
-        let course = RunCourse(of: try shell.history())
+        let analysis = RunAnalysis(of: try shell.history())
         #expect(try self.holders(in: shell) == elected && elected.count == 2)
-        #expect(course.faults[0].resolved == [elected[0]])
-        #expect(course.faults[0].window(until: 0).count >= 7_000_000_000)
+        #expect(analysis.faults[0].resolved == [elected[0]])
+        #expect(analysis.faults[0].window(until: 0).count >= 7_000_000_000)
         #expect(
             output.contains("\(elected[1]) took over")
                 && output.contains("Exclusivity: not checked")

@@ -61,7 +61,7 @@ import Timelines
     /// Inconclusive is right only if the lab itself was late for long enough to explain the excess.
     private static func isViolated(_ status: Int32, _ history: History) -> Bool {
         status == 1
-            || status == 2 && RunCourse(of: history).delay?.length ?? 0 >= 200 * Self.millisecond
+            || status == 2 && RunAnalysis(of: history).delay?.length ?? 0 >= 200 * Self.millisecond
     }
 
     @Test(.timeLimit(.minutes(3)))
@@ -72,10 +72,10 @@ import Timelines
         let output: Comment = "\(result.output)\(result.errors)"
         #expect(try Self.isViolated(result.status, shell.history()) && shell.hasRecovered(), output)
         let (run, history) = (shell.latest, try shell.history())
-        let course = RunCourse(of: history)
-        let slack = 500 * Self.millisecond + (course.delay?.length ?? 0)
+        let analysis = RunAnalysis(of: history)
+        let slack = 500 * Self.millisecond + (analysis.delay?.length ?? 0)
         var elections = 0
-        for outage in course.outages {
+        for outage in analysis.outages {
             guard case .changed(let member, let term) = outage.leadership,
                 let vacancy = outage.vacancy?.time
             else { continue }
@@ -107,10 +107,13 @@ import Timelines
         let result = try await shell.tern("run", "try.yaml", "--store", "tern")
         let output: Comment = "\(result.output)\(result.errors)"
         #expect(try Self.isViolated(result.status, shell.history()) && shell.hasRecovered(), output)
-        let course = RunCourse(of: try shell.history())
-        #expect(course.vacancies.contains { $0.counted.length > 1_500 * Self.millisecond }, output)
+        let analysis = RunAnalysis(of: try shell.history())
         #expect(
-            course.writes.outages.contains { $0.counted.length > 1_500 * Self.millisecond },
+            analysis.vacancies.contains { $0.counted.length > 1_500 * Self.millisecond },
+            output
+        )
+        #expect(
+            analysis.writes.outages.contains { $0.counted.length > 1_500 * Self.millisecond },
             output
         )
         withExtendedLifetime(shell) {}

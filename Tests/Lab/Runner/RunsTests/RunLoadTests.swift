@@ -37,10 +37,10 @@ import Workloads
 }
 
 @Suite struct RunProgressTests {
-    private static func progress(_ change: (inout RunBoard.Snapshot) -> Void) -> RunProgress {
-        var board = RunBoard.Snapshot()
-        board.phase = .load
-        change(&board)
+    private static func progress(_ change: (inout LiveRunState.Snapshot) -> Void) -> RunProgress {
+        var liveState = LiveRunState.Snapshot()
+        liveState.phase = .load
+        change(&liveState)
         var counts = RunRecorder.Counts()
         (counts.ok, counts.fail, counts.info) = (900, 5, 7)
         return RunProgress(
@@ -48,7 +48,7 @@ import Workloads
             duration: 45_000_000_000,
             operationsPerSecond: 299.6,
             counts: counts,
-            board: board
+            liveState: liveState
         )
     }
 
@@ -109,7 +109,7 @@ import Workloads
     @Test func `a fault shows from its request on, and only once`() {
         var progress = Self.progress { $0.injections = [0: .isolate(.leader)] }
         #expect(progress.line().contains("| injecting isolate @leader |"))
-        progress.board.faults = [
+        progress.liveState.faults = [
             FaultRecord(id: 1, fault: .isolate(.leader), requestedStart: 1, effectiveStart: 2)
         ]
         #expect(progress.line().contains("| no leader | isolate @leader |"))

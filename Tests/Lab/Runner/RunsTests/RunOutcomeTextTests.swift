@@ -62,7 +62,7 @@ import Verdicts
             let answer = TransactionAnswer(revision: Int64(index + 2), term: 0, results: [.init()])
             history.complete(id, with: answer, at: index == 2 ? 8_030_000_000 : time + 1)
         }
-        let report = RunReport(Judgement(of: history, held: .unspoken), details: RunDetails())
+        let report = RunReport(RunEvaluation(of: history, held: .unspoken), details: RunDetails())
         let text = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).short
         return text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
     }
@@ -91,7 +91,10 @@ import Verdicts
         var details = RunDetails()
         details.rerunCommand = "tern run quick --seed 7"
         details.store = "etcd 3.5.16"
-        let report = RunReport(Judgement(of: self.history, held: expectations), details: details)
+        let report = RunReport(
+            RunEvaluation(of: self.history, held: expectations),
+            details: details
+        )
         let text = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).short
         let lines = text.split(separator: "\n").map(String.init)
         #expect(lines.last?.hasPrefix("Holds: ") == true)

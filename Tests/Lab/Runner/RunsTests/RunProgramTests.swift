@@ -57,7 +57,7 @@ import Timelines
         #expect(try Files.readText(shell.latest.file("logs/app2.log")).contains("unreachable"))
         let history = try shell.history()
         #expect(history.header.contains { $0.name == "flag.election-timeout" && $0.value == "500" })
-        #expect(RunCourse(of: history).outages.allSatisfy { $0.leadership == .notHit })
+        #expect(RunAnalysis(of: history).outages.allSatisfy { $0.leadership == .notHit })
         let children = try Files.readText("\(shell.scratch.path)/children").split(separator: "\n")
             .compactMap { Int32($0) }
         #expect(children.count == 4)

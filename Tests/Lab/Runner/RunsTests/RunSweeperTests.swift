@@ -130,10 +130,10 @@ import Workloads
         var history = Self.simulate(.lease, SwarmOptions(calm: 1)).history
         try Self.repeatEvent(in: &history)
         Self.prolongLeases(in: &history)
-        let judgement = Judgement(of: history, held: .unspoken)
-        let text = judgement.result.lines.joined(separator: "\n")
-        #expect(judgement.outcome.violations.count >= 2)
-        for finding in judgement.outcome.violations {
+        let evaluation = RunEvaluation(of: history, held: .unspoken)
+        let text = evaluation.result.lines.joined(separator: "\n")
+        #expect(evaluation.outcome.violations.count >= 2)
+        for finding in evaluation.outcome.violations {
             #expect(text.contains(finding.name) && text.contains(finding.detail), "\(text)")
         }
     }

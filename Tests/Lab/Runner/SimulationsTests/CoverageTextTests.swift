@@ -6,7 +6,7 @@ import Testing
 @Suite struct CoverageTextTests {
     private let cells = Coverage.cells
 
-    /// The line of a stroke for leaders and followers.
+    /// The line of a disruption for leaders and followers.
     private func line(_ name: String, _ text: String) -> Substring? {
         text.split(separator: "\n").first { $0.hasPrefix(name + " ") }
     }
@@ -23,7 +23,7 @@ import Testing
         let missing = try #require(
             reachable.first { place in
                 let cell = self.cells[place]
-                return cell.stroke == .fault(.reset) && cell.role == .learner
+                return cell.disruption == .fault(.reset) && cell.role == .learner
             }
         )
         let word = reachable.filter { $0 != missing }.map { "\($0):1" }.joined(separator: ",")

@@ -71,7 +71,7 @@ import Verdicts
         let result = Simulation.run(Self.options(Self.breakReads))
         #expect(result.status == .violated)
         let text = SimulationText.report(result)
-        let finding = try #require(result.judgement?.outcome.violations.first)
+        let finding = try #require(result.evaluation?.outcome.violations.first)
         let (sentence, detail) = ("Violated: \(finding.sentence)", "  \(finding.detail)")
         #expect(sentence.split(separator: " ").count <= 26)
         // Both wrap at 80 columns, and each starts a line of its own.
@@ -93,7 +93,7 @@ import Verdicts
         var result = Simulation.run(Self.options { _ in })
         #expect(result.status == .holds)
         result.history.events.append(Undecided(.environment, "It rained.").event(at: result.time))
-        result.judgement = Judgement(of: result.history, held: result.expectations)
+        result.evaluation = RunEvaluation(of: result.history, held: result.expectations)
         #expect(result.status == .inconclusive)
         #expect(SimulationText.report(result).hasSuffix("\n  It rained."))
         let directory = try TemporaryDirectory()

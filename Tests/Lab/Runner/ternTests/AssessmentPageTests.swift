@@ -37,13 +37,13 @@ import Verdicts
 
     /// Whether a request timed out during maintenance, without which clients cannot have noticed it.
     private static func hasTimeoutInMaintenance(run: String) throws -> Bool {
-        let course = try RunFiles(path: run).report().judgement.course
-        let steps = course.outages.filter {
-            [.restart, .replace, .defrag].contains(course.faults[$0.fault].fault.kind)
+        let analysis = try RunFiles(path: run).report().evaluation.analysis
+        let steps = analysis.outages.filter {
+            [.restart, .replace, .defrag].contains(analysis.faults[$0.fault].fault.kind)
         }
-        return course.history.operations.contains { request in
+        return analysis.history.operations.contains { request in
             request.outcome != .ok
-                && request.completion - request.call > course.setup.clientTimeout * 9 / 10
+                && request.completion - request.call > analysis.setup.clientTimeout * 9 / 10
                 && steps.contains { $0.disruption.overlaps(request.call..<request.completion) }
         }
     }

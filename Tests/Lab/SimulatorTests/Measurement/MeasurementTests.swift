@@ -31,24 +31,24 @@ import Verdicts
             overlap: 1,
             quiet: 0
         )
-        options.hazards = options.hazards.map { _ in 0 }
-        options.chores = options.chores.map { _ in 0 }
+        options.unscheduledFaults = options.unscheduledFaults.map { _ in 0 }
+        options.adminOperations = options.adminOperations.map { _ in 0 }
         (options.electionTicks, options.latency, options.jitter) = (10, 100_000, 0)
         options.faultPhase = 25 * second
         let run = MeasuredRun(options, hasCanary: true)
-        var history = try #require(run.result.judgement?.course.history)
+        var history = try #require(run.result.evaluation?.analysis.history)
         history.events.removeAll {
             $0.name == MemberStateEvent.eventName && $0["state"] == "paused"
         }
-        let course = RunCourse(of: history)
-        let elections = course.elections.filter { election in
+        let analysis = RunAnalysis(of: history)
+        let elections = analysis.elections.filter { election in
             run.truth.periods(in: election.time) { $0.isLeaderInDoubt || !$0.hasQuorum }.isEmpty
         }
-        let vacancies = run.truth.periods(in: 0..<course.duration) { $0.leader == nil }
+        let vacancies = run.truth.periods(in: 0..<analysis.duration) { $0.leader == nil }
         #expect(!elections.isEmpty)
         for election in elections {
             let real = try #require(vacancies.last { $0.lowerBound < election.time.upperBound })
-            #expect(abs(election.time.lowerBound - real.lowerBound) <= course.electionResolution)
+            #expect(abs(election.time.lowerBound - real.lowerBound) <= analysis.electionResolution)
         }
     }
 
@@ -58,15 +58,15 @@ import Verdicts
         for seed in Self.seeds {
             let hasCanary = seed % 2 == 1
             let run = MeasuredRun(SwarmOptions(measured: seed), hasCanary: hasCanary)
-            guard run.result.violation == nil, let course = run.result.judgement?.course else {
+            guard run.result.violation == nil, let analysis = run.result.evaluation?.analysis else {
                 Issue.record("seed \(seed): \(run.result.violation?.sentence ?? "not judged")")
                 continue
             }
-            var comparison = TruthComparison(course, with: run, hasCanary: hasCanary)
+            var comparison = TruthComparison(analysis, with: run, hasCanary: hasCanary)
             comparison.compare(counting: &tallies[hasCanary, default: Tally()])
             for difference in comparison.differences { Issue.record("seed \(seed): \(difference)") }
             var system = TruthComparison(
-                RunCourse(of: run.systemHistory),
+                RunAnalysis(of: run.systemHistory),
                 with: run,
                 hasCanary: hasCanary
             )

@@ -45,7 +45,7 @@ extension TruthComparison {
     /// which it abandons after an election timeout.
     private var possibleStalls: Periods {
         let retryInterval: Int64 = 500_000_000
-        let ends = self.course.faults.filter { $0.fault.kind == .fullDisk }.compactMap(
+        let ends = self.analysis.faults.filter { $0.fault.kind == .fullDisk }.compactMap(
             \.effectiveEnd
         )
         let options = self.result.options

@@ -14,14 +14,14 @@ extension TruthComparison {
     private var clientPauseMax: Int64 { self.clientInterval + self.result.options.clientTimeout }
 
     mutating func compareFailedRequests(_ tally: inout Tally) {
-        let end = self.course.timeline.start(of: .final) ?? .max
+        let end = self.analysis.timeline.start(of: .final) ?? .max
         let sent = self.truth.requests.filter { $0.time.lowerBound < end }
         let calls = sent.map(\.time.lowerBound)
         let load = (calls.min() ?? 0)..<((calls.max() ?? 0) + 1)
-        var figures = [(time: load, found: self.course.failedRequests)]
-        figures += self.course.outages.map { ($0.disruption, $0.failedRequests) }
+        var figures = [(time: load, found: self.analysis.failedRequests)]
+        figures += self.analysis.outages.map { ($0.disruption, $0.failedRequests) }
         let workload = Dictionary(grouping: sent.filter { !$0.isCanary }, by: \.member)
-        let followsCanary = self.hasCanary && self.course.history.subject.hasRevisions
+        let followsCanary = self.hasCanary && self.analysis.history.subject.hasRevisions
         let members = followsCanary ? Set(sent.map(\.member)).sorted() : workload.keys.sorted()
         let lag = followsCanary ? History.canaryInterval : self.clientPauseMax
         let services = members.map { TrueService(of: $0, in: self, lag: lag) }
@@ -37,7 +37,7 @@ extension TruthComparison {
             }
             self.compareApplication(found.application, with: services, in: time, &tally)
         }
-        let covered = self.course.failedRequests.application.time ?? 0
+        let covered = self.analysis.failedRequests.application.time ?? 0
         if abs(covered - load.length) > lag {
             self.differences.append("the application has \(covered.milliseconds) of \(load.text)")
         }
@@ -93,7 +93,7 @@ extension TruthComparison {
         _ tally: inout Tally
     ) {
         guard found.requests > 0, let covered = found.time, covered > 0 else { return }
-        let skipsRefusals = self.course.history.subject.hasEtcdRetries
+        let skipsRefusals = self.analysis.history.subject.hasEtcdRetries
         let failed = services.failedTime(in: time, skipsRefusals: skipsRefusals)
         // The first request comes after the start of the load, and the last one reaches beyond its end.
         let least = max(0, failed.lowerBound - max(0, time.length - covered))

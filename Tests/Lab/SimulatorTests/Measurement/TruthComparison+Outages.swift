@@ -14,7 +14,7 @@ extension TruthComparison {
     }
 
     mutating func compareOutages(of wanted: OperationClass, _ tally: inout Tally) {
-        let found = self.course.acknowledgements(of: wanted)
+        let found = self.analysis.acknowledgements(of: wanted)
         let attempts = wanted == .write ? self.truth.writes : self.truth.reads
         let gaps = Self.gaps(in: attempts)
         let resolution = found.resolution ?? 0

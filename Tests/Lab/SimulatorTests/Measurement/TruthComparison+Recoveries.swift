@@ -26,8 +26,8 @@ extension TruthComparison {
 
     mutating func compareRecoveries(_ tally: inout Tally) {
         let gaps = Self.gaps(in: self.truth.writes)
-        for row in self.course.outages {
-            let fault = self.course.faults[row.fault]
+        for row in self.analysis.outages {
+            let fault = self.analysis.faults[row.fault]
             guard let heal = Heal(of: fault) else { continue }
             let name = "recovery from \(fault.title) at \(heal.time.milliseconds)"
             guard let measured = row.recovery, measured.isMeasured else {
@@ -56,7 +56,7 @@ extension TruthComparison {
         var times = heal.affected.map { member in
             responses.first { $0.member == member }?.time.upperBound ?? .max
         }
-        let resolution = self.course.writes.resolution ?? 0
+        let resolution = self.analysis.writes.resolution ?? 0
         for gap in writeGaps where gap.contains(heal.time) {
             if self.quorum.within(gap).length > resolution { times.append(gap.upperBound) }
         }
@@ -77,8 +77,8 @@ extension TruthComparison {
 
     /// A system has recovered only when the members that the heal started have also reported that they are ready.
     private func readiness(after heal: Heal) -> Int64 {
-        guard !self.course.history.hasEtcdAPI else { return .min }
-        let changes = self.course.history.events(of: MemberStateEvent.self).filter {
+        guard !self.analysis.history.hasEtcdAPI else { return .min }
+        let changes = self.analysis.history.events(of: MemberStateEvent.self).filter {
             $0.time > heal.time
         }
         let firsts = heal.touched.compactMap { member in
@@ -107,7 +107,7 @@ extension TruthComparison {
         guard let deadline = self.canaryDeadline(after: heal),
             self.truth.requests.contains(where: { $0.time.lowerBound > deadline })
         else { return false }
-        let hasOtherFault = self.course.faults.contains { other in
+        let hasOtherFault = self.analysis.faults.contains { other in
             let end = other.effectiveEnd ?? .max
             return other.id != fault.id && other.requestedStart <= deadline && end >= heal.time
         }

@@ -14,23 +14,23 @@ extension TruthComparison {
     private var possiblyLeaderless: Periods {
         let times = Periods(self.leaderless.all + self.doubt.all)
         let brief = Periods([self.window]).without(times).all.filter {
-            $0.length < self.course.electionResolution
+            $0.length < self.analysis.electionResolution
         }
         return Periods(times.all + brief)
     }
 
     /// Outside unknown time, the timeline names the real leader, and every election has a real winner.
     mutating func compareClaims(_ tally: inout Tally) {
-        let unknown = Periods(self.course.possibleVacancies.flatMap(\.unknown) + self.doubt.all)
-        for span in self.course.timeline.leaders {
+        let unknown = Periods(self.analysis.possibleVacancies.flatMap(\.unknown) + self.doubt.all)
+        for span in self.analysis.timeline.leaders {
             let member = span.member.isEmpty ? nil : span.member
             let wrong = Periods(self.truth.periods(in: span.time) { $0.leader?.member != member })
                 .without(unknown)
-            if wrong.longest > self.course.electionResolution {
+            if wrong.longest > self.analysis.electionResolution {
                 self.differences.append("the leader was not \(member ?? "missing") in \(wrong)")
             }
         }
-        let winners = self.course.elections.compactMap(\.newLeader)
+        let winners = self.analysis.elections.compactMap(\.newLeader)
         tally.elections += winners.count
         var real = self.truth.winners.sorted { $0.term < $1.term }.map(\.member).dropFirst()
         for winner in winners {
@@ -43,8 +43,8 @@ extension TruthComparison {
 
     /// The real length of every vacancy lies within the lab's bounds.
     mutating func compareBounds(_ tally: inout Tally) {
-        let resolution = self.course.electionResolution
-        let vacancies = self.course.possibleVacancies
+        let resolution = self.analysis.electionResolution
+        let vacancies = self.analysis.possibleVacancies
         tally.vacancies += vacancies.count
         tally.leaderless += self.surelyLeaderless.length
         tally.doubt += self.doubt.length
@@ -76,23 +76,23 @@ extension TruthComparison {
         let load = Int64.min..<(self.truth.writes.map(\.time.lowerBound).max() ?? 0)
         let outageMin = gaps.map { $0.clamped(to: load).length }.max() ?? 0
         let outageMax = gaps.map(\.length).max() ?? 0
-        let vacancyMin = self.surelyLeaderless.longest - self.course.electionResolution
+        let vacancyMin = self.surelyLeaderless.longest - self.analysis.electionResolution
         let truths: [(PercentileLimit.Subject, ClosedRange<Int64>)] = [
             (.newLeaderWithin, vacancyMin...self.possiblyLeaderless.longest),
-            (.writeOutage, (outageMin - (self.course.writes.resolution ?? 0))...outageMax),
+            (.writeOutage, (outageMin - (self.analysis.writes.resolution ?? 0))...outageMax),
         ]
         for (subject, real) in truths {
             for limit in Self.limits {
                 let name = "\(subject) \(limit.milliseconds)"
                 tally.limits += 1
-                let status = TimeLimit(subject: subject, limit: limit).check(self.course).status
+                let status = TimeLimit(subject: subject, limit: limit).check(self.analysis).status
                 if status == .inconclusive { tally.inconclusive[name, default: 0] += 1 }
                 self.compare(status, of: name, limit: limit, with: real)
                 // Of fewer than 100 samples, this percentile is the longest.
                 guard let percentile = PercentileLimit(name: "\(subject).p99", limit: limit) else {
                     preconditionFailure("\(subject) has no percentiles")
                 }
-                let result = percentile.result(of: TimeSamples(of: self.course))
+                let result = percentile.result(of: TimeSamples(of: self.analysis))
                 self.compare(result.status, of: "p99 of \(name)", limit: limit, with: real)
             }
         }

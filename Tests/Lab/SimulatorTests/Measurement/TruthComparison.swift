@@ -8,7 +8,7 @@ import Verdicts
 struct TruthComparison {
     var differences: [String] = []
 
-    let course: RunCourse
+    let analysis: RunAnalysis
     let truth: Truth
     let result: SimulationResult
     let hasCanary: Bool
@@ -20,15 +20,15 @@ struct TruthComparison {
     /// The times in which the definition allows both a leader and none.
     let doubt: Periods
 
-    init(_ course: RunCourse, with run: MeasuredRun, hasCanary: Bool) {
-        let start = course.timeline.leaders.first { !$0.member.isEmpty }?.time.lowerBound ?? 0
-        self.course = course
+    init(_ analysis: RunAnalysis, with run: MeasuredRun, hasCanary: Bool) {
+        let start = analysis.timeline.leaders.first { !$0.member.isEmpty }?.time.lowerBound ?? 0
+        self.analysis = analysis
         self.truth = run.truth
         self.result = run.result
         self.hasCanary = hasCanary
-        self.window = start..<course.duration
-        let hasTerms = course.history.subject.hasTerms
-        self.quorum = Periods([0..<Int64.max]).without(Periods(course.majority.gaps))
+        self.window = start..<analysis.duration
+        let hasTerms = analysis.history.subject.hasTerms
+        self.quorum = Periods([0..<Int64.max]).without(Periods(analysis.majority.gaps))
         self.leaderless = Periods(run.truth.periods(in: self.window) { $0.leader == nil })
         let silences = hasTerms ? Self.finalSilences(in: run.truth, self.window) : []
         self.doubt = Periods(
@@ -57,7 +57,7 @@ struct TruthComparison {
     mutating func compare(counting tally: inout Tally) {
         self.compareQuorum(&tally)
         self.compareExits(&tally)
-        if self.course.history.subject.hasTerms {
+        if self.analysis.history.subject.hasTerms {
             self.compareLeaders(&tally)
             self.compareVacancies(&tally)
         } else {
@@ -69,16 +69,16 @@ struct TruthComparison {
         self.compareOutages(of: .read, &tally)
         self.compareRecoveries(&tally)
         self.compareFailedRequests(&tally)
-        if case .unknown = self.result.judgement?.checks.sweep.verdict { tally.undecided += 1 }
+        if case .unknown = self.result.evaluation?.checks.sweep.verdict { tally.undecided += 1 }
     }
 
     /// The events of processes and faults are exact, so the quorum has no tolerance.
     ///
     /// Only a member's own exit can make a time without a quorum count.
     private mutating func compareQuorum(_ tally: inout Tally) {
-        let hasQuorums = self.course.history.subject.hasMajorityQuorum
+        let hasQuorums = self.analysis.history.subject.hasMajorityQuorum
         let real = Periods(self.truth.periods(in: self.window) { hasQuorums && !$0.hasQuorum })
-        let found = Periods(self.course.majority.gaps).within(self.window)
+        let found = Periods(self.analysis.majority.gaps).within(self.window)
         let afterExits = self.truth.unplannedExits.compactMap { exit in
             self.truth.periods(in: exit.time..<Int64.max, where: \.hasStoppedMember).first
         }
@@ -91,7 +91,7 @@ struct TruthComparison {
 
     private mutating func compareExits(_ tally: inout Tally) {
         let real = self.truth.unplannedExits.map { "\($0.member) at \($0.time)" }.sorted()
-        let found = self.course.exits.map { "\($0.process) at \($0.time)" }.sorted()
+        let found = self.analysis.exits.map { "\($0.process) at \($0.time)" }.sorted()
         tally.exits += real.count
         if found != real { self.differences.append("exits: \(found), but really \(real)") }
     }
@@ -99,8 +99,8 @@ struct TruthComparison {
     /// Every election names a real winner, and every leader that lasted for the resolution has its election.
     private mutating func compareLeaders(_ tally: inout Tally) {
         let real = self.truth.winners
-        var found = Set(self.course.timeline.leaders.prefix(1).map(\.term))
-        for election in self.course.elections {
+        var found = Set(self.analysis.timeline.leaders.prefix(1).map(\.term))
+        for election in self.analysis.elections {
             guard let term = election.term else { continue }
             tally.elections += 1
             let isReal = real.contains { $0.term == term && $0.member == election.newLeader }
@@ -111,7 +111,7 @@ struct TruthComparison {
         for leader in real.sorted(by: { $0.term < $1.term }) where !found.contains(leader.term) {
             let time = Periods(self.truth.periods(in: self.window) { $0.leader == leader })
                 .without(self.doubt)
-            if time.longest > self.course.electionResolution {
+            if time.longest > self.analysis.electionResolution {
                 self.differences.append("missed election: term \(leader.term), led in \(time)")
             }
         }
@@ -121,8 +121,8 @@ struct TruthComparison {
     ///
     /// A group usually has one of each. A leader or a vacancy below the resolution may be missing from it.
     private mutating func compareVacancies(_ tally: inout Tally) {
-        let resolution = self.course.electionResolution
-        let vacancies = self.course.vacancies
+        let resolution = self.analysis.electionResolution
+        let vacancies = self.analysis.vacancies
         tally.vacancies += vacancies.count
         // Without a quorum, the polls and the truth may differ on whether a leader is still followed.
         let quorum = Periods(self.truth.periods(in: self.window, where: \.hasQuorum))

@@ -59,7 +59,7 @@ extension ReviewEvidence {
         guard let timeout = self.setup.electionTimeout, timeout < 10 * latency else { return nil }
         // A multiple of 100 ms, and at most etcd's limit.
         let milliseconds = min(50_000, (10 * latency + 99_999_999) / 100_000_000 * 100)
-        let trips = self.wasBusy ? [] : self.assessment.roundTrips
+        let trips = self.wasBusy ? [] : self.overview.roundTrips
         let measured = trips.map(\.measured).max().map {
             " (measured: \(SpanText.rounded($0)))"
         }
@@ -99,7 +99,7 @@ extension ReviewEvidence {
 
     private var quota: Advice? {
         guard let quota = self.setup.quota, quota > 0,
-            let size = self.snapshot?.size ?? self.assessment.databaseSize?.first,
+            let size = self.snapshot?.size ?? self.overview.databaseSize?.first,
             self.quotaTime != nil || self.hasData && Double(size) > Self.fullShare * Double(quota)
         else { return nil }
         let inUse = self.snapshot?.sizeInUse ?? size
@@ -125,14 +125,14 @@ extension ReviewEvidence {
 
     /// Whether a time is given as the number of revisions to keep, where etcd reads 1h as 3.6 trillion.
     private var retainsTimeAsRevisions: Bool {
-        let history = self.course.history
+        let history = self.analysis.history
         return history.values(ofFlag: "auto-compaction-mode").contains("revision")
             && history.values(ofFlag: Compactions.retentionFlag).contains { Int($0) == nil }
     }
 
     /// Whether neither the members nor a known client compact the history; nil if the clients are unknown.
     var lacksCompaction: Bool? {
-        let isOff = self.course.history[.autoCompaction] == "no" || self.retainsTimeAsRevisions
+        let isOff = self.analysis.history[.autoCompaction] == "no" || self.retainsTimeAsRevisions
         let kubernetesCompacts =
             self.cluster.servesKubernetes == true && !self.cluster.lacksKubernetesCompaction
         guard isOff, !kubernetesCompacts else { return false }
@@ -178,7 +178,7 @@ extension ReviewEvidence {
     }
 
     private var members: Advice? {
-        guard let lack = self.course.lackOfTolerance else { return nil }
+        guard let lack = self.analysis.lackOfTolerance else { return nil }
         let hasZones = !self.setup.zones.isEmpty
         return Advice(
             kind: .members,
@@ -190,8 +190,8 @@ extension ReviewEvidence {
     }
 
     private var zones: Advice? {
-        guard let zone = self.course.criticalZones.first else { return nil }
-        let voters = self.course.initialVoters.count
+        guard let zone = self.analysis.criticalZones.first else { return nil }
+        let voters = self.analysis.initialVoters.count
         return Advice(
             kind: .zones,
             change: voters == 4

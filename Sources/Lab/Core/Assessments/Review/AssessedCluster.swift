@@ -24,8 +24,8 @@ struct AssessedCluster {
     let bootstrapProblems: [BootstrapProblem]
     let differences: [CopyDifference.Subject]
 
-    init(of course: RunCourse) {
-        let history = course.history
+    init(of analysis: RunAnalysis) {
+        let history = analysis.history
         self.differences = history.words(of: .differsIn).compactMap(CopyDifference.Subject.init)
         if let release = history[.release] {
             self.release = EtcdRelease(release)
@@ -33,9 +33,9 @@ struct AssessedCluster {
             // Histories of 0.3.0 name the real release only in a sentence.
             self.release = nil
         } else {
-            self.release = course.initialRelease
+            self.release = analysis.initialRelease
         }
-        let initialEntries = course.entries(at: course.timeline.start(of: .load) ?? 0)
+        let initialEntries = analysis.entries(at: analysis.timeline.start(of: .load) ?? 0)
         self.isEmulated = history[.release] == nil && !initialEntries.contains(where: \.runsEtcd)
         self.flags = history.words(of: .flagNames)
         self.indirectFlags = history.words(of: .indirectFlags)
@@ -60,7 +60,7 @@ struct AssessedCluster {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// The oldest release that a member runs at the start of the load; nil if it is unknown.
     var initialRelease: EtcdRelease? { self.release(at: self.timeline.start(of: .load) ?? 0) }
 

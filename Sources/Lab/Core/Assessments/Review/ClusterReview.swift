@@ -26,8 +26,8 @@ package struct ClusterReview: Sendable {
     /// The changes that turn the cluster file into `advised.yaml`, in order.
     package var edits: [ClusterEdit] { self.advice.flatMap(\.edits) }
 
-    init(of judgement: Judgement, _ assessment: Assessment) {
-        let evidence = ReviewEvidence(judgement, assessment)
+    init(of evaluation: RunEvaluation, _ overview: RunOverview) {
+        let evidence = ReviewEvidence(evaluation, overview)
         self.answers = evidence.answers
         self.judgesSettings = evidence.rules.judgesSettings
         self.advice = self.judgesSettings ? evidence.advice : []
@@ -36,7 +36,8 @@ package struct ClusterReview: Sendable {
         self.unknowns = self.judgesSettings ? evidence.unknowns : []
         let hasEdits = self.advice.contains { !$0.edits.isEmpty }
         self.advisedCommand =
-            hasEdits && !evidence.wasInterrupted ? judgement.course.history[.advisedCommand] : nil
+            hasEdits && !evidence.wasInterrupted
+            ? evaluation.analysis.history[.advisedCommand] : nil
     }
 }
 
@@ -47,7 +48,7 @@ extension ReviewEvidence {
             return "\(Figures.quantity(count, noun)) \(count == 1 ? "is" : "are") \(predicate)."
         }
         let verdict: String? =
-            switch self.judgement.status {
+            switch self.evaluation.status {
             case .holds: nil
             case .violated: "The run found a violation."
             case .inconclusive:
@@ -56,7 +57,7 @@ extension ReviewEvidence {
         let sentences = [
             self.wasInterrupted ? "The run was interrupted." : nil,
             self.wasBusy ? "This machine was busy, so the times are unreliable." : nil,
-            self.course.lackOfTolerance, verdict,
+            self.analysis.lackOfTolerance, verdict,
             sentence(answers.count { $0.status == .no && !$0.question.isOpen }, "answer", "no"),
             sentence(answers.count { $0.status == .undecided }, "answer", "undecided"),
             sentence(advice.count, "change", "advised"),
@@ -68,7 +69,7 @@ extension ReviewEvidence {
 
     fileprivate var busyNote: String? {
         guard self.wasBusy else { return nil }
-        let delay = self.course.delay.map { "up to \(SpanText.rounded($0.length)) " } ?? ""
+        let delay = self.analysis.delay.map { "up to \(SpanText.rounded($0.length)) " } ?? ""
         let repetition = self.command().map { ": \($0)" } ?? "."
         return
             "The lab ran \(delay)late, so the times and the failed requests in this report may be"

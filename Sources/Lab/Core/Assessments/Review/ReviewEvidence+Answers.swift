@@ -21,7 +21,7 @@ extension ReviewEvidence {
 
     private var isDataIntact: Bool {
         !self.isViolated && self.doubtOfChecks(onDataOnly: true) == nil
-            && self.judgement.missingWrites?.total == 0
+            && self.evaluation.missingWrites?.total == 0
     }
 
     var dataDraft: AnswerDraft {
@@ -33,10 +33,10 @@ extension ReviewEvidence {
                 "With unsafe-no-fsync the members never sync, so a power loss can lose acknowledged writes."
             )
         }
-        let violated = self.judgement.results.first {
+        let violated = self.evaluation.results.first {
             $0.status == .violated && self.dataChecks.contains($0.name)
         }
-        if let lost = self.judgement.missingWrites, lost.total > 0 {
+        if let lost = self.evaluation.missingWrites, lost.total > 0 {
             draft.objections.append(
                 "This run lost \(lost.words)."
             )
@@ -49,7 +49,7 @@ extension ReviewEvidence {
             draft.doubts.append("No failure of a member was tested.")
         }
         if self.isDataIntact {
-            let count = Figures.count(self.course.workloadWrites)
+            let count = Figures.count(self.analysis.workloadWrites)
             let power = hasPowerLoss ? ", not even a power loss of all members" : ""
             draft.figures = [
                 "No failure in this run lost an acknowledged write (\(count) checked)\(power)."
@@ -62,7 +62,7 @@ extension ReviewEvidence {
         var draft = AnswerDraft(.failures, needing: [.member, .zone])
         draft.objections = [self.probeObstacle, self.objectionToRestarts]
         draft.doubts = [self.doubtOfProbes]
-        if let lack = self.course.lackOfTolerance {
+        if let lack = self.analysis.lackOfTolerance {
             draft.objections += [lack, "All writes stop until the failed member is back."]
             return draft
         }
@@ -77,7 +77,7 @@ extension ReviewEvidence {
                 "Until a member is back, up to \(worst.failures.text) of requests fail (\"\(worst.step.title)\")."
             )
         }
-        let critical = self.course.criticalZones.map(\.name)
+        let critical = self.analysis.criticalZones.map(\.name)
         if self.setup.zones.isEmpty {
             draft.doubts += [
                 "The loss of a zone was not tested, because the cluster file has no zones."
@@ -112,8 +112,9 @@ extension ReviewEvidence {
         var draft = AnswerDraft(.maintenance, needing: [.restart, .defrag, .replace])
         draft.objections = [self.probeObstacle, self.objectionToRestarts]
         draft.doubts = [self.doubtOfProbes]
-        if self.course.lackOfTolerance != nil {
-            let effect = self.course.timeline.hasQuorums ? "loses the quorum" : "stops the service"
+        if self.analysis.lackOfTolerance != nil {
+            let effect =
+                self.analysis.timeline.hasQuorums ? "loses the quorum" : "stops the service"
             draft.objections.append("Every restart \(effect).")
         }
         self.limitOutages(of: self.trials(.restart, .defrag, .replace), in: &draft)
@@ -125,7 +126,7 @@ extension ReviewEvidence {
             if self.failedRequests(in: topic).share > Self.noticeableShare {
                 let limit = Figures.fixed(100 * Self.noticeableShare, 0)
                 let excess = "Over \(limit)% of requests fail in \(name)"
-                if self.course.history.subject.hasEtcdRetries {
+                if self.analysis.history.subject.hasEtcdRetries {
                     draft.exceededLimits.append("\(excess).")
                 } else {
                     draft.doubts.append("\(excess), unless your application repeats them.")
@@ -187,7 +188,7 @@ extension ReviewEvidence {
             return nil
         }
         let shutdowns = trial.fault.resolved.flatMap { member in
-            self.course.timeline.stops[member, default: []]
+            self.analysis.timeline.stops[member, default: []]
                 .filter {
                     $0.upperBound < .max
                         && 2 * $0.clamped(to: outage.time).count > outage.time.count
@@ -205,7 +206,7 @@ extension ReviewEvidence {
 
     var upgradeDraft: AnswerDraft {
         var draft = AnswerDraft(.upgrade, needing: [.upgrade, .downgrade])
-        guard self.assessment.steps.contains(where: { $0.topic == .upgrade }) else {
+        guard self.overview.steps.contains(where: { $0.topic == .upgrade }) else {
             draft.obstacle = "no release was given"
             draft.remarks = [self.remarkOnRecords]
             draft.command = self.command(adding: "--upgrade-to VERSION")
@@ -214,8 +215,8 @@ extension ReviewEvidence {
         self.rules.judgeUpgrade(self, in: &draft)
         self.limitOutages(of: self.trials(.upgrade, .downgrade), in: &draft)
         guard let trial = self.trials(.upgrade).first else { return draft }
-        let knowsReleases = self.course.history.hasEtcdAPI
-        let stores = knowsReleases ? self.course.timeline.stores(during: trial.row.window) : []
+        let knowsReleases = self.analysis.history.hasEtcdAPI
+        let stores = knowsReleases ? self.analysis.timeline.stores(during: trial.row.window) : []
         let route = stores.isEmpty ? "" : " from \(stores.joined(separator: " to "))"
         draft.figures += [
             self.cost(of: .upgrade).map { "In the copy's upgrade\(route), \($0)." },
@@ -238,12 +239,12 @@ extension ReviewEvidence {
     var restoreDraft: AnswerDraft {
         var draft = AnswerDraft(.restore, needing: [.backup, .restore])
         guard !self.trials(.restore).isEmpty else { return draft }
-        guard let outcome = self.judgement.restores.first, let time = outcome.timeToResume else {
+        guard let outcome = self.evaluation.restores.first, let time = outcome.timeToResume else {
             draft.doubts = ["No write succeeded after the restore."]
             return draft
         }
         let size =
-            self.hasData ? self.assessment.databaseSize.map { Figures.decimalBytes($0.first) } : nil
+            self.hasData ? self.overview.databaseSize.map { Figures.decimalBytes($0.first) } : nil
         draft.figures = [
             "A restore of \(size ?? "a nearly empty database") takes \(SpanText.rounded(time)), until the first write succeeds.",
             self.startTime(within: time), self.readTime(within: time), self.loss(in: outcome),
@@ -257,7 +258,7 @@ extension ReviewEvidence {
         guard let fault = self.trials(.restore).first?.fault else { return nil }
         let end = fault.requestedStart + time
         let starts = fault.resolved.flatMap {
-            self.course.timeline.starts(of: $0, in: fault.requestedStart..<end)
+            self.analysis.timeline.starts(of: $0, in: fault.requestedStart..<end)
         }
         guard let start = starts.min(), 2 * (end - start) > time else { return nil }
         return
@@ -267,14 +268,14 @@ extension ReviewEvidence {
     /// The part of a restore in which the lab read the new files, if that is over a tenth of it.
     private func readTime(within time: Int64) -> String? {
         guard let start = self.trials(.restore).first?.fault.requestedStart else { return nil }
-        let read = self.course.startDelays.parts(of: start..<start + time).length
+        let read = self.analysis.startDelays.parts(of: start..<start + time).length
         guard read > time / 10 else { return nil }
         return
             "The restore would be up to \(SpanText.rounded(read)) shorter without the lab's reading of the files."
     }
 
     private func loss(in outcome: RestoreOutcome) -> String {
-        guard let period = self.course.history[.backupPeriod].flatMap({ Int64($0) }), period > 0
+        guard let period = self.analysis.history[.backupPeriod].flatMap({ Int64($0) }), period > 0
         else {
             return "It loses the writes since the backup."
         }
@@ -321,14 +322,14 @@ extension ReviewEvidence {
     }
 
     private func controllerGap(in trials: [Trial]) -> String {
-        guard self.assessment.components.contains(where: { $0.holdsLease != nil }) else {
+        guard self.overview.components.contains(where: { $0.holdsLease != nil }) else {
             return "the controllers hold no lease"
         }
         let leaseDuration = self.setup.controllerLease?.duration ?? 0
-        let freezes = ControllerGap.ofFreezes(in: self.assessment, leaseDuration: leaseDuration)
-        let losses = self.assessment.components.flatMap(\.changes)
+        let freezes = ControllerGap.ofFreezes(in: self.overview, leaseDuration: leaseDuration)
+        let losses = self.overview.components.flatMap(\.changes)
             .filter { $0.change == .lostLease }.map(\.time)
-        let gaps = (self.assessment.controllerGaps + freezes).compactMap { gap -> ControllerGap? in
+        let gaps = (self.overview.controllerGaps + freezes).compactMap { gap -> ControllerGap? in
             let start = gap.time.lowerBound
             let trial = trials.last {
                 $0.fault.requestedStart <= start && start < $0.row.window.upperBound

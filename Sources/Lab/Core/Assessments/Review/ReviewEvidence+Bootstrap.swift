@@ -10,7 +10,7 @@ extension ReviewEvidence {
             \.evidence
         )
         // A single member has no others to remove.
-        if problems.contains(.forceNewCluster), self.course.initialVoters.count > 1 {
+        if problems.contains(.forceNewCluster), self.analysis.initialVoters.count > 1 {
             sentences.append(
                 "A member has force-new-cluster, so its next start splits the cluster, and can lose acknowledged writes."
             )

@@ -94,7 +94,7 @@ extension ReviewEvidence {
     /// A probe is right to kill a member that hangs or whose disk does, but a restart cannot repair a network.
     private var needlessKill: String? {
         for (time, event) in self.containers where event.kind == .livenessKill {
-            let fault = self.course.faults.last {
+            let fault = self.analysis.faults.last {
                 // The last failed check may end just after the fault.
                 $0.requestedStart <= time && time - 1_000_000_000 <= $0.end ?? .max
             }
@@ -103,7 +103,7 @@ extension ReviewEvidence {
             {
                 continue
             }
-            let step = fault.flatMap(self.assessment.step(of:)).map {
+            let step = fault.flatMap(self.overview.step(of:)).map {
                 " during the step \"\($0.title)\""
             }
             return
@@ -129,8 +129,10 @@ extension ReviewEvidence {
 
     /// The times of the starts that waited neither for the bootstrap nor for a cut link.
     private func startTimes(of kind: ContainerEvent.Kind) -> [Int64] {
-        let load = self.course.timeline.start(of: .load) ?? .min
-        let cuts = self.course.faults.filter { $0.fault.link != nil }.map { $0.window(until: .max) }
+        let load = self.analysis.timeline.start(of: .load) ?? .min
+        let cuts = self.analysis.faults.filter { $0.fault.link != nil }.map {
+            $0.window(until: .max)
+        }
         return self.containers.filter { time, event in
             event.kind == kind && time - event.value >= load
                 && !cuts.contains { $0.overlaps(time - event.value..<time + 1) }

@@ -7,7 +7,7 @@ import Timelines
 extension ReviewEvidence {
     /// Whether the lab knows the cluster's protocol and timeouts; a declared quorum does not give those.
     private var knowsFailover: Bool {
-        self.course.history.hasEtcdAPI && self.course.timeline.hasQuorums
+        self.analysis.history.hasEtcdAPI && self.analysis.timeline.hasQuorums
     }
 
     /// A sentence about the first of these steps whose write outage only the heal ended.
@@ -28,14 +28,14 @@ extension ReviewEvidence {
 
     /// Asynchronous replication loses writes only if another member takes over from an isolated leader.
     var doubtOfFailover: String? {
-        guard !self.knowsFailover, self.course.initialVoters.count > 1 else {
+        guard !self.knowsFailover, self.analysis.initialVoters.count > 1 else {
             return nil
         }
         let isolations = self.trials(.member).filter { $0.fault.fault.kind == .isolate }
         guard self.hasLeader else {
             // Writes that resume beside each frozen member show that the steps outlast a failover.
             let freezes = self.trials(.member).filter { $0.fault.fault.has(.freezes) }
-            guard min(isolations.count, freezes.count) >= self.course.initialVoters.count else {
+            guard min(isolations.count, freezes.count) >= self.analysis.initialVoters.count else {
                 return "Not every member was frozen and cut off from its peers."
             }
             return self.lastingOutage(among: freezes)
@@ -48,7 +48,7 @@ extension ReviewEvidence {
 
     private func hasFailover(in trial: Trial) -> Bool {
         guard let heal = trial.fault.requestedEnd else { return false }
-        return self.course.history.events(of: LeaderEvent.self).contains { time, leader in
+        return self.analysis.history.events(of: LeaderEvent.self).contains { time, leader in
             let isOther = !leader.member.isEmpty && !trial.fault.hit.contains(leader.member)
             return isOther && trial.fault.requestedStart < time && time < heal
         }
@@ -56,7 +56,7 @@ extension ReviewEvidence {
 
     /// A power loss reverts only the writes that the lab intercepts in the data directories.
     var doubtOfPowerLoss: String? {
-        if let mapped = MappedFilesEvent.sentence(on: self.course.history) { return mapped }
+        if let mapped = MappedFilesEvent.sentence(on: self.analysis.history) { return mapped }
         return self.rules.doubtOfDataDirectory(self)
     }
 }

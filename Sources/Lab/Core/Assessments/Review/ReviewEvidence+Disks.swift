@@ -6,7 +6,7 @@ import Timelines
 
 extension ReviewEvidence {
     var diskDraft: AnswerDraft {
-        let hasFollowers = self.course.initialVoters.count > 1
+        let hasFollowers = self.analysis.initialVoters.count > 1
         var draft = AnswerDraft(
             .disk,
             needing: hasFollowers ? Self.diskTopics : [.leaderDisk, .allDisks]
@@ -45,7 +45,7 @@ extension ReviewEvidence {
 
     /// The times without a known leader that a step caused, or that began during it.
     private func vacancies(in trial: Trial) -> [Election] {
-        self.course.vacancies.filter {
+        self.analysis.vacancies.filter {
             $0.fault == trial.row.fault || trial.row.window.contains($0.time.lowerBound)
         }
     }

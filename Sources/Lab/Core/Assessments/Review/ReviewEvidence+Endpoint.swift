@@ -8,7 +8,7 @@ import Timelines
 extension ReviewEvidence {
     /// The endpoint's reaction to a step; nil without an endpoint.
     func endpointReaction(to trial: Trial) -> String? {
-        self.assessment.endpoint.map {
+        self.overview.endpoint.map {
             "In the worst step, \"\(trial.step.title)\", the endpoint's \($0.settings.check.text) check \($0.reaction(in: trial.row.window))."
         }
     }
@@ -21,13 +21,13 @@ extension ReviewEvidence {
 
     /// With external etcd, all apiservers share a failed member, so no check can single one out.
     var endpointCheck: Advice? {
-        let isStacked = self.course.history[.topology] == ControlPlane.Topology.stacked.rawValue
-        guard let endpoint = self.assessment.endpoint, endpoint.settings.check != .readyz,
+        let isStacked = self.analysis.history[.topology] == ControlPlane.Topology.stacked.rawValue
+        guard let endpoint = self.overview.endpoint, endpoint.settings.check != .readyz,
             self.setup.isBalanced, isStacked, !self.wasBusy
         else { return nil }
         let missed = self.trials(.member, .zone).filter { self.isMissed($0, by: endpoint) }
         guard let worst = missed.worstForRequests else { return nil }
-        let refusesAnonymous = self.course.history[.anonymousAuth] == "no"
+        let refusesAnonymous = self.analysis.history[.anonymousAuth] == "no"
         // The real apiservers may restrict anonymous access in ways that the copy does not show.
         let condition =
             refusesAnonymous
@@ -46,17 +46,17 @@ extension ReviewEvidence {
     }
 
     /// Whether requests kept failing while others were served, and the check passed for all that time.
-    private func isMissed(_ trial: Trial, by endpoint: EndpointCourse) -> Bool {
+    private func isMissed(_ trial: Trial, by endpoint: EndpointActivity) -> Bool {
         let window = trial.row.window
         guard window.count > endpoint.settings.removalTimeMax,
             !endpoint.removals.contains(where: { $0.overlaps(window) }),
-            !self.course.majority.gaps.contains(where: window.overlaps),
+            !self.analysis.majority.gaps.contains(where: window.overlaps),
             let late = trial.row.lateFailedRequests?.application,
             let time = late.time, let failedTime = late.failedTime
         else { return false }
         // No check helps during an outage of the whole cluster.
         let lateWindow = (window.upperBound - time)..<window.upperBound
-        let outageTime = self.course.writes.outages.map(\.time).parts(of: lateWindow).length
+        let outageTime = self.analysis.writes.outages.map(\.time).parts(of: lateWindow).length
         let halfOfOneShare = time / Int64(2 * self.setup.apiservers.count)
         return failedTime - outageTime > halfOfOneShare
     }

@@ -9,7 +9,7 @@ extension ReviewEvidence {
     /// The bugs that a release has, or may have if its patch level is unknown.
     private func dataBugs(of release: EtcdRelease) -> [ReleaseTable.Bug] {
         ReleaseTable.dataBugs.filter { bug in
-            let applies = !bug.needsSingleMember || self.course.initialVoters.count == 1
+            let applies = !bug.needsSingleMember || self.analysis.initialVoters.count == 1
             return applies && release.patch ?? 0 < bug.fix(inMinor: release.minor)
         }
     }
@@ -49,12 +49,12 @@ extension ReviewEvidence {
 
     /// The release that the copy ran or emulated after its upgrade.
     var releaseAfterUpgrade: EtcdRelease? {
-        self.trials(.upgrade).first.flatMap { self.course.release(at: $0.row.window.upperBound) }
+        self.trials(.upgrade).first.flatMap { self.analysis.release(at: $0.row.window.upperBound) }
     }
 
     /// The release that the upgrade goes to; nil without an upgrade to etcd.
     var upgradeTarget: EtcdRelease? {
-        EtcdRelease(self.assessment.steps.first { $0.topic == .upgrade }?.release)
+        EtcdRelease(self.overview.steps.first { $0.topic == .upgrade }?.release)
     }
 
     /// The reasons against the real upgrade that its rehearsal on a copy does not show.
@@ -74,14 +74,14 @@ extension ReviewEvidence {
     }
 
     var doubtOfUpgrade: String? {
-        guard self.course.history[.assessCommand] != nil else {
+        guard self.analysis.history[.assessCommand] != nil else {
             return "This history does not record the release and the flags of the real cluster."
         }
         guard let release = self.cluster.release, release.patch != nil else {
             return
                 "An upgrade depends on the exact release of your cluster; set it in store.release."
         }
-        if let copy = self.course.initialRelease, copy.minor != release.minor {
+        if let copy = self.analysis.initialRelease, copy.minor != release.minor {
             return "The copy started from etcd 3.\(copy.minor), and not from 3.\(release.minor)."
         }
         if let target = self.upgradeTarget, target.minor > ReleaseTable.minors.upperBound {

@@ -4,10 +4,10 @@ import LabEvents
 import Verdicts
 
 extension ReviewEvidence {
-    var dataChecks: [CheckName] { [self.judgement.orderCheck, .lostAcks, .agreement] }
+    var dataChecks: [CheckName] { [self.evaluation.orderCheck, .lostAcks, .agreement] }
 
     /// A violation leaves no yes, and only the summary announces it.
-    var isViolated: Bool { self.judgement.status == .violated }
+    var isViolated: Bool { self.evaluation.status == .violated }
 
     /// The only way to an answer, which is yes only if all its evidence is there.
     func answer(from draft: AnswerDraft) -> Answer {
@@ -61,7 +61,7 @@ extension ReviewEvidence {
 
     /// A sentence about a check that is undecided or missing in a run without a violation.
     func doubtOfChecks(onDataOnly: Bool) -> String? {
-        let results = self.judgement.results.filter {
+        let results = self.evaluation.results.filter {
             $0.isApplicable && (!onDataOnly || self.dataChecks.contains($0.name))
         }
         if let open = results.first(where: { $0.status != .holds }) {
@@ -76,7 +76,7 @@ extension ReviewEvidence {
             .harnessDelay, .faultNotInjected, .faultNotVerified, .faultNotHealed, .noRecovery,
             .expectation, .possibleSelfFencing, .undeclaredExit,
         ]
-        let isSound = self.judgement.undecided.allSatisfy { limited.contains($0.reason) }
+        let isSound = self.evaluation.undecided.allSatisfy { limited.contains($0.reason) }
         return isSound ? nil : "The run could not be checked completely."
     }
 

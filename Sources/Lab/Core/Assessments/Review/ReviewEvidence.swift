@@ -32,8 +32,8 @@ final class ReviewEvidence {
         }
     }
 
-    let judgement: Judgement
-    let assessment: Assessment
+    let evaluation: RunEvaluation
+    let overview: RunOverview
     let cluster: AssessedCluster
     let snapshot: SnapshotEvent?
     let containers: [(time: Int64, event: ContainerEvent)]
@@ -43,58 +43,59 @@ final class ReviewEvidence {
     let wasBusy: Bool
     private let all: [Trial]
 
-    var course: RunCourse { self.judgement.course }
-    var setup: RecordedSetup { self.course.setup }
+    var analysis: RunAnalysis { self.evaluation.analysis }
+    var setup: RecordedSetup { self.analysis.setup }
     var rules: any ReviewRules {
-        self.course.history.hasEtcdAPI ? EtcdReviewRules() : SystemReviewRules()
+        self.analysis.history.hasEtcdAPI ? EtcdReviewRules() : SystemReviewRules()
     }
-    var hasLeader: Bool { !self.course.history.storeLacks("leader") }
-    var wasInterrupted: Bool { self.judgement.course.wasInterrupted }
-    var hasData: Bool { self.course.history[.data] != nil }
+    var hasLeader: Bool { !self.analysis.history.storeLacks("leader") }
+    var wasInterrupted: Bool { self.evaluation.analysis.wasInterrupted }
+    var hasData: Bool { self.analysis.history[.data] != nil }
 
-    init(_ judgement: Judgement, _ assessment: Assessment) {
-        let course = judgement.course
-        self.judgement = judgement
-        self.assessment = assessment
-        self.cluster = AssessedCluster(of: course)
-        self.snapshot = course.history.events(of: SnapshotEvent.self).first?.event
-        self.containers = course.history.events(of: ContainerEvent.self)
-        let quotaTime = judgement.firstSpaceRefusal
+    init(_ evaluation: RunEvaluation, _ overview: RunOverview) {
+        let analysis = evaluation.analysis
+        self.evaluation = evaluation
+        self.overview = overview
+        self.cluster = AssessedCluster(of: analysis)
+        self.snapshot = analysis.history.events(of: SnapshotEvent.self).first?.event
+        self.containers = analysis.history.events(of: ContainerEvent.self)
+        let quotaTime = evaluation.firstSpaceRefusal
         self.quotaTime = quotaTime
         // Steps run one at a time, so a failed recovery belongs to the last one before it.
-        let unrecovered = course.history.events(of: Undecided.self)
+        let unrecovered = analysis.history.events(of: Undecided.self)
             .filter { $0.event.reason == .noRecovery }
-            .compactMap { doubt in course.faults.lastIndex { $0.requestedStart <= doubt.time } }
-        let rows = course.outages.filter { $0.window.upperBound <= quotaTime ?? .max }
+            .compactMap { doubt in analysis.faults.lastIndex { $0.requestedStart <= doubt.time } }
+        let rows = analysis.outages.filter { $0.window.upperBound <= quotaTime ?? .max }
         self.all = rows.compactMap { row in
-            let fault = course.faults[row.fault]
+            let fault = analysis.faults[row.fault]
             func longest(_ own: Outage?, _ all: [Outage]) -> Outage? {
                 let outages = all.overlapping(row.window) + [own].compactMap(\.self)
                 return outages.first { !$0.isClosed } ?? outages.widest
             }
-            return assessment.step(of: fault).map {
+            return overview.step(of: fault).map {
                 Trial(
                     step: $0,
                     fault: fault,
                     row: row,
-                    outage: longest(row.writeOutage, course.writes.outages),
-                    readOutage: longest(row.readOutage, course.reads.outages),
+                    outage: longest(row.writeOutage, analysis.writes.outages),
+                    readOutage: longest(row.readOutage, analysis.reads.outages),
                     hasRecovered: fault.outcome != .notHealed && !unrecovered.contains(row.fault),
                     mayHaveRecovered: unrecovered == [row.fault]
-                        && Self.isServing(after: fault, in: course)
+                        && Self.isServing(after: fault, in: analysis)
                 )
             }
         }
         let hasLateStep = rows.contains { row in
-            let delay = course.lateness.length(during: row.window)
-            return course.lateness.isOverloaded(during: row.window) && delay > row.window.count / 10
+            let delay = analysis.lateness.length(during: row.window)
+            return analysis.lateness.isOverloaded(during: row.window)
+                && delay > row.window.count / 10
         }
-        self.wasBusy = hasLateStep || judgement.undecided.contains { $0.reason == .harnessDelay }
+        self.wasBusy = hasLateStep || evaluation.undecided.contains { $0.reason == .harnessDelay }
     }
 
     /// Whether every member acknowledged a write in the second half of the lab's wait for a recovery.
-    private static func isServing(after fault: FaultRecord, in course: RunCourse) -> Bool {
-        let history = course.history
+    private static func isServing(after fault: FaultRecord, in analysis: RunAnalysis) -> Bool {
+        let history = analysis.history
         let doubt = history.events(of: Undecided.self).first { $0.event.reason == .noRecovery }
         guard fault.outcome == .effective, let start = fault.end, let end = doubt?.time, start < end
         else { return false }
@@ -141,7 +142,7 @@ final class ReviewEvidence {
 
     /// The planned steps on these topics that were not carried out.
     func missingSteps(_ topics: [AssessedStep.Topic]) -> [AssessedStep] {
-        self.assessment.steps.filter { step in
+        self.overview.steps.filter { step in
             topics.contains(step.topic) && !self.all.contains { $0.step == step }
         }
     }
@@ -153,18 +154,18 @@ final class ReviewEvidence {
 
     /// The reason why a step was not carried out, to follow "because".
     func reason(forOmitting step: AssessedStep) -> String {
-        if let stated = self.assessment.notRun.first(where: { $0.step == step.fault }) {
+        if let stated = self.overview.notRun.first(where: { $0.step == step.fault }) {
             return stated.reason
         }
         guard self.quotaTime == nil else { return "the database reached its quota" }
-        let later = self.assessment.steps.drop { $0 != step }
+        let later = self.overview.steps.drop { $0 != step }
         let hasContinued = self.all.contains { later.contains($0.step) }
         return hasContinued ? "the lab could not start it" : "the run ended before it"
     }
 
     /// The command of this assessment, with further options.
     func command(adding options: String = "") -> String? {
-        (self.course.history[.assessCommand] ?? self.course.history[.command]).map { command in
+        (self.analysis.history[.assessCommand] ?? self.analysis.history[.command]).map { command in
             let end = command.firstRange(of: " -- ")?.lowerBound ?? command.endIndex
             return "\(command[..<end])\(options.isEmpty ? "" : " ")\(options)\(command[end...])"
         }
@@ -189,7 +190,7 @@ extension [ReviewEvidence.Trial] {
     }
 }
 
-extension Assessment {
+extension RunOverview {
     /// The planned step that a fault belongs to.
     package func step(of fault: FaultRecord) -> AssessedStep? {
         self.steps.first { $0.fault == "\(fault.fault)" }

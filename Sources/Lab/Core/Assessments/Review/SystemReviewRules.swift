@@ -30,7 +30,7 @@ struct SystemReviewRules: ReviewRules {
     func judgeData(_ evidence: ReviewEvidence, in draft: inout AnswerDraft) {
         draft.remarks.append(evidence.remarkOnStaleReads)
         draft.remarks.append(
-            evidence.judgement.caveats.first { $0.kind == .uncheckedIsolation }?.sentence
+            evidence.evaluation.caveats.first { $0.kind == .uncheckedIsolation }?.sentence
         )
     }
 
@@ -48,17 +48,17 @@ struct SystemReviewRules: ReviewRules {
 
 extension ReviewEvidence {
     fileprivate var remarkOnStaleReads: String? {
-        guard self.judgement.results.contains(where: { $0.name == self.judgement.orderCheck })
+        guard self.evaluation.results.contains(where: { $0.name == self.evaluation.orderCheck })
         else { return "Stale reads were allowed." }
-        guard self.judgement.outcome.violations.first?.kind == .staleRead else { return nil }
+        guard self.evaluation.outcome.violations.first?.kind == .staleRead else { return nil }
         return "If the system allows stale reads, set system.promises.linearizable to false."
     }
 
     /// Whether a client program fails before any fault, as one does that sends writes to a replica.
     fileprivate var failsWithoutFault: Bool {
-        guard let first = self.course.faults.first else { return false }
+        guard let first = self.analysis.faults.first else { return false }
         let end = first.requestedStart - self.setup.clientTimeout
-        let early = self.course.history.operations.filter {
+        let early = self.analysis.history.operations.filter {
             !$0.isCanary && ($0.call < end || $0.ret < first.requestedStart)
         }
         let failed = early.count { $0.outcome != .ok }

@@ -29,22 +29,22 @@ public enum RightsCheck {
         _ history: History,
         _ judgesSerializable: Bool,
         into report: inout CheckOutcome
-    ) throws(RightsCourse.Doubt) {
-        var course = try RightsCourse(of: history)
+    ) throws(PermissionTimeline.Doubt) {
+        var permissions = try PermissionTimeline(of: history)
         var (lacks, grants) = (0, 0)
         for (id, operation) in history.operations.enumerated() where operation.user != 0 {
             let isDenied = history.isDenied(operation)
             guard operation.outcome == .ok || isDenied,
-                var trial = try Trial(id, of: history, &course)
+                var verifier = try RequestVerifier(id, of: history, &permissions)
             else { continue }
-            if operation.isSerializable, !judgesSerializable { trial.start = .min }
+            if operation.isSerializable, !judgesSerializable { verifier.start = .min }
             report.evidence += 1
-            if let lack = trial.lack {
+            if let lack = verifier.lack {
                 lacks += 1
-                if !isDenied { report.add(trial.violation(lacking: lack)) }
-            } else if let grant = trial.grant {
+                if !isDenied { report.add(verifier.violation(lacking: lack)) }
+            } else if let grant = verifier.grant {
                 grants += 1
-                if isDenied { report.add(trial.violation(granted: grant)) }
+                if isDenied { report.add(verifier.violation(granted: grant)) }
             }
             report.judged = lacks + grants
         }
@@ -55,8 +55,8 @@ public enum RightsCheck {
 }
 
 /// One request with the rights that it needs.
-private struct Trial {
-    typealias Need = RightsCourse.Need
+private struct RequestVerifier {
+    typealias Need = PermissionTimeline.Need
 
     private let id: OperationID
     private let history: History
@@ -64,20 +64,20 @@ private struct Trial {
     private let user: String
     /// From when on the store may have looked at the rights.
     var start: Int64
-    private var rights: [(need: Need, times: RightsCourse.Times)] = []
+    private var rights: [(need: Need, times: PermissionTimeline.Times)] = []
 
     /// Nil for a request whose needs cannot be told from itself.
     init?(
         _ id: OperationID,
         of history: History,
-        _ course: inout RightsCourse
-    ) throws(RightsCourse.Doubt) {
+        _ permissions: inout PermissionTimeline
+    ) throws(PermissionTimeline.Doubt) {
         (self.id, self.history, self.operation) = (id, history, history.operations[id])
         self.user = history.labels[Int(self.operation.user)]
         self.start = self.operation.call
         guard let needs = Self.needs(self.operation, of: history) else { return nil }
         for need in needs {
-            let times = try course.times(of: self.user, need)
+            let times = try permissions.times(of: self.user, need)
             guard !times.isEmpty else { return nil }
             self.rights += times.map { (need, $0) }
         }
@@ -117,7 +117,7 @@ private struct Trial {
 
     /// The change since which it surely had every right, if it had them all the time.
     var grant: OperationID? {
-        var last: Stretches.Stretch?
+        var last: IntervalSet.Interval?
         for (_, times) in self.rights {
             guard let stretch = times.certain.around(self.start).next,
                 stretch.start <= self.start, stretch.end >= self.operation.ret

@@ -15,9 +15,9 @@ struct RoleFact {
 
     /// When it may have been true: from the call of a maker until a breaker has returned that surely
     /// came after it.
-    var possible: Stretches {
+    var possible: IntervalSet {
         let first = Self.least(\.ret, of: self.breakers, whose: \.call)
-        return Stretches(
+        return IntervalSet(
             self.makers.map { maker in
                 let breaker = maker.ret == .max ? nil : first(maker.ret + 1)
                 return .init(
@@ -32,9 +32,9 @@ struct RoleFact {
 
     /// When it surely was true: from the return of a maker until a breaker is called that may have come
     /// after it.
-    var certain: Stretches {
+    var certain: IntervalSet {
         let first = Self.least(\.call, of: self.breakers, whose: \.ret)
-        return Stretches(
+        return IntervalSet(
             self.makers.filter { $0.ret < .max }.map { maker in
                 let breaker = first(maker.call)
                 return .init(

@@ -20,15 +20,15 @@ public enum LeaseCheck {
     )
         -> CheckOutcome
     {
-        let courses = LeaseCourse.all(of: history)
-        return courses.isEmpty
+        let timelines = LeaseTimeline.all(of: history)
+        return timelines.isEmpty
             ? CheckOutcome()
-            : Self.check(courses, of: history, SweptHistory(of: history), options: options)
+            : Self.check(timelines, of: history, SweptHistory(of: history), options: options)
     }
 
     /// The same of a history that was swept before.
     static func check(
-        _ courses: [LeaseCourse],
+        _ timelines: [LeaseTimeline],
         of history: History,
         _ swept: SweptHistory,
         options: LeaseOptions = LeaseOptions()
@@ -45,18 +45,18 @@ public enum LeaseCheck {
         }
         let ends = LeaseEndings(of: history, swept.order)
         let lag = MemberLag(of: history)
-        for course in courses {
-            var trial = LeaseTrial(
+        for timeline in timelines {
+            var verifier = LeaseVerifier(
                 history: history,
-                course: course,
-                ending: ends.ending(of: course.lease),
+                timeline: timeline,
+                ending: ends.ending(of: timeline.lease),
                 lag: lag,
                 options: options
             )
-            trial.run()
-            for violation in trial.report.violations { report.add(violation) }
+            verifier.run()
+            for violation in verifier.report.violations { report.add(violation) }
             report.judged += 1
-            report.evidence += course.answers
+            report.evidence += timeline.answers
         }
         if let violation = LeaseResponses(of: history).violation { report.add(violation) }
         return report

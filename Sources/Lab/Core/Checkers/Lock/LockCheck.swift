@@ -15,8 +15,8 @@ public enum LockCheck {
         _ history: History,
         options: LeaseOptions = LeaseOptions()
     ) -> CheckOutcome {
-        let courses = LeaseCourse.all(of: history)
-        let found = LockHolds(of: history, courses, options: options)
+        let timelines = LeaseTimeline.all(of: history)
+        let found = LockHolds(of: history, timelines, options: options)
         let byName = Dictionary(grouping: found.holds, by: \.name)
         var rules = LockRules(history: history)
         for name in byName.keys.sorted(by: { $0.index < $1.index }) {

@@ -39,9 +39,9 @@ struct LockHolds {
     private var positions: [Symbol: Int] = [:]
     private let history: History
 
-    init(of history: History, _ courses: [LeaseCourse], options: LeaseOptions) {
+    init(of history: History, _ timelines: [LeaseTimeline], options: LeaseOptions) {
         self.history = history
-        self.addAcquisitions(courses, options)
+        self.addAcquisitions(timelines, options)
         for (id, operation) in history.operations.enumerated() {
             if let call = history.lockCall(of: operation) {
                 self.note(call, id)
@@ -52,12 +52,12 @@ struct LockHolds {
         }
     }
 
-    private mutating func addAcquisitions(_ courses: [LeaseCourse], _ options: LeaseOptions) {
+    private mutating func addAcquisitions(_ timelines: [LeaseTimeline], _ options: LeaseOptions) {
         var attempts: [Session: Int] = [:]
         for call in self.history.lockCalls where call.action.acquires {
             attempts[Session(name: call.name, lease: call.lease), default: 0] += 1
         }
-        let leases = Dictionary(uniqueKeysWithValues: courses.map { ($0.lease, $0) })
+        let leases = Dictionary(uniqueKeysWithValues: timelines.map { ($0.lease, $0) })
         for (id, operation) in self.history.operations.enumerated() {
             guard let call = self.history.lockCall(of: operation), call.action.acquires,
                 operation.outcome == .ok, let answer = call.answer

@@ -38,13 +38,13 @@ public enum WatchCheck {
     ) -> CheckOutcome {
         var report = CheckOutcome()
         if let doubt = Self.doubt(swept) { report.add(doubt) }
-        for trial in WatchTrial.all(of: history, swept.order, options) {
-            var trial = trial
-            trial.run()
-            for violation in trial.report.violations { report.add(violation) }
-            for undecided in trial.report.undecided { report.add(undecided) }
+        for verifier in WatchVerifier.all(of: history, swept.order, options) {
+            var verifier = verifier
+            verifier.run()
+            for violation in verifier.report.violations { report.add(violation) }
+            for undecided in verifier.report.undecided { report.add(undecided) }
             report.judged += 1
-            report.evidence += trial.report.evidence
+            report.evidence += verifier.report.evidence
         }
         // What contradicts the answers is a violation even where no rule says which.
         if report.violations.isEmpty, let contradiction = swept.contradiction {

@@ -92,18 +92,19 @@ extension FaultKind {
             .clock,
             ClockFault(targets: try words.targets(), jump: jump, rate: rate, strobe: strobe)
         )
-    } draw: { drawing in
-        var clock = ClockFault(targets: [drawing.victim])
-        if drawing.flip || drawing.isOnService {
+    } draw: { generator in
+        var clock = ClockFault(targets: [generator.victim])
+        if generator.flip || generator.isOnService {
             let milliseconds: [Int64] = [10, 300, -300, -20_000]
-            clock.jump = Int64(drawing.measure) * milliseconds[drawing.random.below(4)] * 1_000_000
-            if drawing.strobesClocks, drawing.random.chance(0.5) {
-                clock.strobe = drawing.random.timeOnLogScale(
+            clock.jump =
+                Int64(generator.measure) * milliseconds[generator.random.below(4)] * 1_000_000
+            if generator.strobesClocks, generator.random.chance(0.5) {
+                clock.strobe = generator.random.timeOnLogScale(
                     in: ClockFault.strobeMin...32 * ClockFault.strobeMin
                 )
             }
         } else {
-            clock.rate = [0.25, 0.5, 0.9, 1.1, 1.5, 4][drawing.random.below(6)]
+            clock.rate = [0.25, 0.5, 0.9, 1.1, 1.5, 4][generator.random.below(6)]
         }
         return Fault(.clock, clock)
     }

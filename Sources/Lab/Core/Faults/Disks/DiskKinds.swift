@@ -23,10 +23,10 @@ extension FaultKind {
             throw words.error("the latency must be greater than zero, not \(text)")
         }
         return Fault(.slowDisk, DiskFault(.slow(latency: latency), try words.targets(), file: file))
-    } draw: { drawing in
-        let hangs = drawing.random.chance(0.25)
-        let latency = hangs ? nil : drawing.latency(usually: Int64(drawing.measure) * 5_000_000)
-        return Fault(.slowDisk, DiskFault(.slow(latency: latency), [drawing.victim]))
+    } draw: { generator in
+        let hangs = generator.random.chance(0.25)
+        let latency = hangs ? nil : generator.latency(usually: Int64(generator.measure) * 5_000_000)
+        return Fault(.slowDisk, DiskFault(.slow(latency: latency), [generator.victim]))
     }
 
     public static let fullDisk: FaultKind = FaultKind(
@@ -41,8 +41,8 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let file = try words.file()
         return Fault(.fullDisk, DiskFault(.full, try words.targets(), file: file))
-    } draw: { drawing in
-        Fault(.fullDisk, DiskFault(.full, [drawing.victim]))
+    } draw: { generator in
+        Fault(.fullDisk, DiskFault(.full, [generator.victim]))
     }
 
     public static let failedSync: FaultKind = FaultKind(
@@ -57,8 +57,8 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let file = try words.file()
         return Fault(.failedSync, DiskFault(.failedSync, try words.targets(), file: file))
-    } draw: { drawing in
-        Fault(.failedSync, DiskFault(.failedSync, [drawing.victim]))
+    } draw: { generator in
+        Fault(.failedSync, DiskFault(.failedSync, [generator.victim]))
     }
 
     public static let powerLoss: FaultKind = FaultKind(
@@ -79,8 +79,8 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let dropsAll = words.flag("--drop-all")
         return Fault(.powerLoss, DiskFault(.powerLoss, try words.targets(), dropsAll: dropsAll))
-    } draw: { drawing in
-        Fault(.powerLoss, DiskFault(.powerLoss, [drawing.flip ? .all : drawing.victim]))
+    } draw: { generator in
+        Fault(.powerLoss, DiskFault(.powerLoss, [generator.flip ? .all : generator.victim]))
     }
 }
 

@@ -49,8 +49,8 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         Fault(.expireCertificate, ExpiredCertificate(targets: try words.targets()))
-    } draw: { drawing in
-        Fault(.expireCertificate, ExpiredCertificate(targets: [drawing.victim]))
+    } draw: { generator in
+        Fault(.expireCertificate, ExpiredCertificate(targets: [generator.victim]))
     }
 
     public static let rotateCertificate: FaultKind = FaultKind(
@@ -61,7 +61,7 @@ extension FaultKind {
         summary: "Renew members' certificates, without a restart."
     ) { words throws(FaultSyntaxError) in
         Fault(.rotateCertificate, .rotateCertificates(try words.targets()))
-    } draw: { drawing in
-        Fault(.rotateCertificate, .rotateCertificates([drawing.victim]))
+    } draw: { generator in
+        Fault(.rotateCertificate, .rotateCertificates([generator.victim]))
     }
 }

@@ -19,7 +19,7 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         Fault(.blackhole, LinkFault(.swallow, .around(try words.targets(), withClients: true)))
-    } draw: { drawing in
-        drawing.members.count > 1 ? .blackhole(drawing.victim) : nil
+    } draw: { generator in
+        generator.members.count > 1 ? .blackhole(generator.victim) : nil
     }
 }

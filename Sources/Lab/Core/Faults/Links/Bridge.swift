@@ -14,7 +14,7 @@ extension FaultKind {
         summary: "Partition the other members into two halves that reach only these members."
     ) { words throws(FaultSyntaxError) in
         Fault(.bridge, LinkFault(.hold, .bridge(try words.targets())))
-    } draw: { drawing in
-        drawing.members.count > 2 ? .bridge(.member(drawing.members[0])) : nil
+    } draw: { generator in
+        generator.members.count > 2 ? .bridge(.member(generator.members[0])) : nil
     }
 }

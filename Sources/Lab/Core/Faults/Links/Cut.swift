@@ -23,7 +23,7 @@ extension FaultKind {
         let oneWay = words.flag("--one-way")
         let (one, other) = try words.pair()
         return Fault(.cut, LinkFault(.hold, .between(one, other, oneWay: oneWay)))
-    } draw: { drawing in
-        drawing.pair.map { .cut($0, $1, oneWay: drawing.flip) }
+    } draw: { generator in
+        generator.pair.map { .cut($0, $1, oneWay: generator.flip) }
     }
 }

@@ -38,7 +38,7 @@ extension FaultKind {
         )
         fault.endsAtSnapshot = condition != nil
         return fault
-    } draw: { drawing in
-        drawing.members.count > 1 ? .isolate(drawing.victim) : nil
+    } draw: { generator in
+        generator.members.count > 1 ? .isolate(generator.victim) : nil
     }
 }

@@ -17,10 +17,10 @@ extension FaultKind {
         let text = if let percentage { percentage } else { try words.word("a percentage") }
         let loss = try words.loss(text)
         return Fault(.lossy, LinkFault(loss, .between(one, other, oneWay: oneWay)))
-    } draw: { drawing in
-        drawing.pair.map { one, other in
+    } draw: { generator in
+        generator.pair.map { one, other in
             // 5% to 50%, in steps of 5.
-            let loss = LinkEffect.lose(permille: (drawing.measure + 10) / 20 * 50)
+            let loss = LinkEffect.lose(permille: (generator.measure + 10) / 20 * 50)
             return Fault(.lossy, LinkFault(loss, .between([one], [other], oneWay: false)))
         }
     }

@@ -15,7 +15,7 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
         return Fault(.reset, LinkFault(.reset, .between(one, other, oneWay: false)))
-    } draw: { drawing in
-        drawing.pair.map { .reset($0, $1) }
+    } draw: { generator in
+        generator.pair.map { .reset($0, $1) }
     }
 }

@@ -12,7 +12,7 @@ extension FaultKind {
         summary: "Partition the cluster so that each member reaches a different majority."
     ) { _ in
         .ring
-    } draw: { drawing in
-        drawing.members.count > 2 ? .ring : nil
+    } draw: { generator in
+        generator.members.count > 2 ? .ring : nil
     }
 }

@@ -56,14 +56,15 @@ extension FaultKind {
             throw words.error("--reorder draws each hold, and takes no jitter")
         }
         return Fault(.slow, LinkFault(.reorder(latency: latency, duplicates: duplicates), links))
-    } draw: { drawing in
-        let milliseconds = drawing.latency(usually: Int64(drawing.measure) * 1_000_000) / 1_000_000
-        return drawing.pair.map { one, other in
+    } draw: { generator in
+        let milliseconds =
+            generator.latency(usually: Int64(generator.measure) * 1_000_000) / 1_000_000
+        return generator.pair.map { one, other in
             .slow(
                 one,
                 other,
                 latencyMilliseconds: Double(milliseconds),
-                jitterMilliseconds: drawing.flip ? Double(milliseconds / 2) : 0
+                jitterMilliseconds: generator.flip ? Double(milliseconds / 2) : 0
             )
         }
     }

@@ -20,10 +20,10 @@ extension FaultKind {
         details: "Unlisted members form an additional group."
     ) { words throws(FaultSyntaxError) in
         .split(try words.groups())
-    } draw: { drawing in
-        guard drawing.members.count > 1 else { return nil }
-        let minority = 1 + drawing.random.below(max(1, (drawing.members.count - 1) / 2))
-        let groups = [drawing.members.prefix(minority), drawing.members.dropFirst(minority)]
+    } draw: { generator in
+        guard generator.members.count > 1 else { return nil }
+        let minority = 1 + generator.random.below(max(1, (generator.members.count - 1) / 2))
+        let groups = [generator.members.prefix(minority), generator.members.dropFirst(minority)]
         return .split(groups.map { group in group.sorted().map(Target.member) })
     }
 }

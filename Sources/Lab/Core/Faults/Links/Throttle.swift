@@ -22,7 +22,7 @@ extension FaultKind {
         let (one, other) = try words.pair()
         let limit = LinkEffect.limit(bytesPerSecond: try Rate.parse(words.word("a rate")))
         return Fault(.throttle, LinkFault(limit, .between(one, other, oneWay: false)))
-    } draw: { drawing in
-        drawing.pair.map { .throttle($0, $1, bytesPerSecond: drawing.measure * 1_000) }
+    } draw: { generator in
+        generator.pair.map { .throttle($0, $1, bytesPerSecond: generator.measure * 1_000) }
     }
 }

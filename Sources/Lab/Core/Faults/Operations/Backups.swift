@@ -16,8 +16,8 @@ extension FaultKind {
         summary: "Save a snapshot of the cluster's data to a file."
     ) { words throws(FaultSyntaxError) in
         Fault(.backup, .backup(file: try words.word("a file")))
-    } draw: { drawing in
-        drawing.roster.isOnOneRelease ? Fault(.backup, .backup(file: nemesisBackup)) : nil
+    } draw: { generator in
+        generator.roster.isOnOneRelease ? Fault(.backup, .backup(file: nemesisBackup)) : nil
     }
 
     public static let restore: FaultKind = FaultKind(
@@ -66,10 +66,11 @@ extension FaultKind {
         }
         let file = try words.word("a file")
         return Fault(.restore, .restore(file: file, bump: bump), isForced: isForced)
-    } draw: { drawing in
-        guard drawing.roster.backups.contains(nemesisBackup), drawing.roster.isOnOneRelease else {
+    } draw: { generator in
+        guard generator.roster.backups.contains(nemesisBackup), generator.roster.isOnOneRelease
+        else {
             return nil
         }
-        return Fault(.restore, .restore(file: nemesisBackup, bump: drawing.flip ? 1_000_000 : 0))
+        return Fault(.restore, .restore(file: nemesisBackup, bump: generator.flip ? 1_000_000 : 0))
     }
 }

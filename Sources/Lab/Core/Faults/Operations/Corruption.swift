@@ -73,9 +73,9 @@ extension FaultKind {
             corruption.file = file
         }
         return Fault(.corrupt, .corrupt(target, corruption))
-    } draw: { drawing in
+    } draw: { generator in
         // Also for too few members: such a run is refused, and does not pass without the fault.
-        Fault(.corrupt, .corrupt(drawing.victim, Corruption()))
+        Fault(.corrupt, .corrupt(generator.victim, Corruption()))
     }
 }
 

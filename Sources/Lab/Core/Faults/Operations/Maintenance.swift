@@ -17,20 +17,20 @@ extension FaultKind {
         let (store, binary) = try words.store()
         let operation = ClusterOperation.upgrade(try words.targets(), store: store, binary: binary)
         return Fault(.upgrade, operation, isForced: isForced)
-    } draw: { drawing in
-        let roster = drawing.roster
-        let members = drawing.flip ? roster.members : [drawing.members[0]]
+    } draw: { generator in
+        let roster = generator.roster
+        let members = generator.flip ? roster.members : [generator.members[0]]
         guard roster.service == nil else {
             return Fault(.upgrade, .upgrade(members.map(Target.member), store: nil, binary: nil))
         }
         guard let versions = roster.versions else {
-            let victim = Target.member(drawing.members[0])
+            let victim = Target.member(generator.members[0])
             return roster.hasSpareVote
                 ? Fault(.upgrade, .upgrade([victim], store: "tern", binary: nil)) : nil
         }
         let allowed = versions.successors(of: members)
         let others = allowed.filter { versions.differs($0, from: members) }
-        return drawing.one(of: others.isEmpty ? allowed : others).map {
+        return generator.one(of: others.isEmpty ? allowed : others).map {
             roster.upgrade(members, to: $0)
         }
     }
@@ -52,13 +52,13 @@ extension FaultKind {
         let isForced = words.flag("--force")
         let (store, binary) = try words.store()
         return Fault(.downgrade, .downgrade(store: store, binary: binary), isForced: isForced)
-    } draw: { drawing in
-        let roster = drawing.roster
+    } draw: { generator in
+        let roster = generator.roster
         guard let versions = roster.versions else {
             return roster.isDowngraded
                 ? nil : Fault(.downgrade, .downgrade(store: nil, binary: nil))
         }
-        return drawing.one(of: versions.predecessors).map {
+        return generator.one(of: versions.predecessors).map {
             Fault(
                 .downgrade,
                 .downgrade(store: $0.store, binary: $0.binary),
@@ -76,11 +76,11 @@ extension FaultKind {
         summary: "Transfer leadership to a member."
     ) { words throws(FaultSyntaxError) in
         Fault(.moveLeader, .moveLeader(try words.target()))
-    } draw: { drawing in
-        let voters = drawing.members.filter { !drawing.roster.learners.contains($0) }
+    } draw: { generator in
+        let voters = generator.members.filter { !generator.roster.learners.contains($0) }
         guard voters.count > 1 else { return nil }
         // A named member may lead already, which would waste one of the few steps on a service.
-        let target: Target = drawing.roster.service == nil ? .member(voters[0]) : .follower
+        let target: Target = generator.roster.service == nil ? .member(voters[0]) : .follower
         return Fault(.moveLeader, .moveLeader(target))
     }
 
@@ -94,10 +94,13 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let name = try words.lastWord("the name of the operation")
         return Fault(.namedOperation, .named(name, try words.targets()))
-    } draw: { drawing in
+    } draw: { generator in
         // Also without operations: such a run is refused, and does not pass without the step.
-        let names = drawing.roster.service?.operations ?? []
-        return Fault(.namedOperation, .named(drawing.one(of: names) ?? "NAME", [drawing.victim]))
+        let names = generator.roster.service?.operations ?? []
+        return Fault(
+            .namedOperation,
+            .named(generator.one(of: names) ?? "NAME", [generator.victim])
+        )
     }
 
     public static let compact: FaultKind = FaultKind(
@@ -128,8 +131,8 @@ extension FaultKind {
         summary: "Defragment members' backends, one at a time."
     ) { words throws(FaultSyntaxError) in
         Fault(.defrag, .defrag(try words.targets()))
-    } draw: { drawing in
-        drawing.members.first { !drawing.roster.learners.contains($0) }
+    } draw: { generator in
+        generator.members.first { !generator.roster.learners.contains($0) }
             .map { Fault(.defrag, .defrag([.member($0)])) }
     }
 }

@@ -24,14 +24,14 @@ extension FaultKind {
             )
         }
         return Fault(.add, .add(name: name, isLearner: isLearner), isForced: isForced)
-    } draw: { drawing in
-        let roster = drawing.roster
+    } draw: { generator in
+        let roster = generator.roster
         // etcd allows one learner.
         guard roster.members.count < roster.initialCount + 2, roster.learners.isEmpty else {
             return nil
         }
         // A second voter would be needed for the quorum before it has started.
-        let isLearner = roster.service == nil && (drawing.flip || roster.members.count == 1)
+        let isLearner = roster.service == nil && (generator.flip || roster.members.count == 1)
         return Fault(.add, .add(name: roster.nextName, isLearner: isLearner))
     }
 
@@ -45,8 +45,8 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
         return Fault(.promote, .promote(try words.target()), isForced: isForced)
-    } draw: { drawing in
-        drawing.roster.learners.first.map { Fault(.promote, .promote(.member($0))) }
+    } draw: { generator in
+        generator.roster.learners.first.map { Fault(.promote, .promote(.member($0))) }
     }
 
     public static let updateMember: FaultKind = FaultKind(
@@ -59,8 +59,8 @@ extension FaultKind {
             "The lab sends etcd's member update with the same URL, and checks that nothing else has changed."
     ) { words throws(FaultSyntaxError) in
         Fault(.updateMember, .updateMember(try words.target()))
-    } draw: { drawing in
-        Fault(.updateMember, .updateMember(.member(drawing.members[0])))
+    } draw: { generator in
+        Fault(.updateMember, .updateMember(.member(generator.members[0])))
     }
 
     public static let remove: FaultKind = FaultKind(
@@ -74,13 +74,14 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
         return Fault(.remove, .remove(try words.target()), isForced: isForced)
-    } draw: { drawing in
-        let roster = drawing.roster
+    } draw: { generator in
+        let roster = generator.roster
         // A dense nemesis also takes a system of three or more to one member below its size.
-        let mayShrink = drawing.isOnService && drawing.failover != nil && roster.initialCount > 2
+        let mayShrink =
+            generator.isOnService && generator.failover != nil && roster.initialCount > 2
         let least = roster.initialCount - (mayShrink ? 1 : 0)
         let hasSpareVoter = roster.members.count - roster.learners.count > least
-        let name = hasSpareVoter ? drawing.members.first : roster.learners.first
+        let name = hasSpareVoter ? generator.members.first : roster.learners.first
         return name.map { Fault(.remove, .remove(.member($0))) }
     }
 
@@ -99,8 +100,9 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
         return Fault(.replace, .replace(try words.target()), isForced: isForced)
-    } draw: { drawing in
-        drawing.roster.hasSpareVote ? Fault(.replace, .replace(.member(drawing.members[0]))) : nil
+    } draw: { generator in
+        generator.roster.hasSpareVote
+            ? Fault(.replace, .replace(.member(generator.members[0]))) : nil
     }
 }
 

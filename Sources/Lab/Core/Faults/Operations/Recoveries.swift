@@ -12,8 +12,8 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         Fault(.oldDisk, .oldDisk(try words.target()))
-    } draw: { drawing in
-        Fault(.oldDisk, .oldDisk(drawing.victim))
+    } draw: { generator in
+        Fault(.oldDisk, .oldDisk(generator.victim))
     }
 
     public static let emptyDisk: FaultKind = FaultKind(
@@ -27,8 +27,8 @@ extension FaultKind {
             "The other members are not told. A member that refuses to start gets its files back."
     ) { words throws(FaultSyntaxError) in
         Fault(.emptyDisk, .emptyDisk(try words.target()))
-    } draw: { drawing in
-        Fault(.emptyDisk, .emptyDisk(drawing.victim))
+    } draw: { generator in
+        Fault(.emptyDisk, .emptyDisk(generator.victim))
     }
 
     public static let forceNewCluster: FaultKind = FaultKind(
@@ -58,9 +58,9 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
         return Fault(.forceNewCluster, .forceNewCluster(try words.target()), isForced: isForced)
-    } draw: { drawing in
-        guard drawing.roster.isOnOneRelease else { return nil }
-        return drawing.members.first { !drawing.roster.learners.contains($0) }.map {
+    } draw: { generator in
+        guard generator.roster.isOnOneRelease else { return nil }
+        return generator.members.first { !generator.roster.learners.contains($0) }.map {
             Fault(.forceNewCluster, .forceNewCluster(.member($0)))
         }
     }

@@ -31,7 +31,7 @@ extension FaultKind {
     ) { words throws(FaultSyntaxError) in
         let signal = try words.signal() ?? 9
         return Fault(.kill, try words.processFault(.signal(signal)))
-    } draw: { drawing in
-        .kill(drawing.victim, signal: 9)
+    } draw: { generator in
+        .kill(generator.victim, signal: 9)
     }
 }

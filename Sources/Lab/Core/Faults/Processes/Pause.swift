@@ -16,7 +16,7 @@ extension FaultKind {
         summary: "Suspend member processes without terminating them."
     ) { words throws(FaultSyntaxError) in
         Fault(.pause, try words.processFault(.freeze))
-    } draw: { drawing in
-        .pause(drawing.victim)
+    } draw: { generator in
+        .pause(generator.victim)
     }
 }

@@ -29,7 +29,7 @@ extension FaultKind {
         }
         guard !isForced else { throw words.error("--force needs --rolling") }
         return Fault(.restart, ProcessFault(.restart, try words.targets()))
-    } draw: { drawing in
-        .restart(drawing.victim)
+    } draw: { generator in
+        .restart(generator.victim)
     }
 }

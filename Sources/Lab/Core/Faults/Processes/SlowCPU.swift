@@ -44,7 +44,7 @@ extension FaultKind {
             throw words.error("\"\(text)\" is not a whole percentage from 1% to 90%")
         }
         return Fault(.slowCPU, SlowCPU(targets: try words.targets(), percent: percent))
-    } draw: { drawing in
-        Fault(.slowCPU, SlowCPU(targets: [drawing.victim], percent: drawing.measure / 4))
+    } draw: { generator in
+        Fault(.slowCPU, SlowCPU(targets: [generator.victim], percent: generator.measure / 4))
     }
 }

@@ -15,7 +15,7 @@ extension FaultKind {
         summary: "Stop members gracefully."
     ) { words throws(FaultSyntaxError) in
         Fault(.stop, ProcessFault(.stop, try words.targets()))
-    } draw: { drawing in
-        .stop(drawing.victim)
+    } draw: { generator in
+        .stop(generator.victim)
     }
 }

@@ -80,12 +80,12 @@ extension FaultKind {
             throw words.error("it takes one member: a name, @leader or @any")
         }
         return .delay(target, by: latency, at: point)
-    } draw: { drawing in
-        let usual = Int64(drawing.measure) * (drawing.flip ? 10_000_000 : 1_000_000)
+    } draw: { generator in
+        let usual = Int64(generator.measure) * (generator.flip ? 10_000_000 : 1_000_000)
         return .delay(
-            drawing.victim,
-            by: drawing.latency(usually: usual),
-            at: drawing.isOnService ? .anySync : .group(.apply)
+            generator.victim,
+            by: generator.latency(usually: usual),
+            at: generator.isOnService ? .anySync : .group(.apply)
         )
     }
 }

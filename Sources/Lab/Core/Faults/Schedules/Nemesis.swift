@@ -166,9 +166,9 @@ public struct Nemesis: Codable, Hashable, Sendable {
         seed: UInt64,
         allowing allows: @escaping (Fault, _ earlier: [Fault]) -> Bool
     ) -> FaultSchedule {
-        var drawing = NemesisDrawing(nemesis: self, members: members, seed: seed)
-        drawing.allows = allows
-        return FaultSchedule(drawing.steps(length: length).filter { allows($0.fault, []) })
+        var generator = ScheduleGenerator(nemesis: self, members: members, seed: seed)
+        generator.allows = allows
+        return FaultSchedule(generator.steps(length: length).filter { allows($0.fault, []) })
     }
 
     /// An operation that makes a kind possible on these members, such as `backup` for `restore`.
@@ -179,7 +179,7 @@ public struct Nemesis: Codable, Hashable, Sendable {
         among possible: [FaultKind],
         members: [String]
     ) -> FaultKind? {
-        let start = NemesisDrawing(nemesis: self, members: members, seed: 0)
+        let start = ScheduleGenerator(nemesis: self, members: members, seed: 0)
         guard start.after(kind).isEmpty else { return nil }
         return FaultKind.operations.filter(possible.contains).first { other in
             start.after(other).contains { !$0.after(kind).isEmpty }

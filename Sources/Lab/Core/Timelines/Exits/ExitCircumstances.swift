@@ -10,8 +10,9 @@ package struct ExitCircumstances: Sendable, Hashable {
     /// Those that losses or delays may have caused.
     package var possible: [ExitSituation]
 
-    package init(of crash: MemberCrash, at time: Int64, in course: RunCourse, _ cutOff: CutOff) {
-        let exit = ObservedExit(crash: crash, time: time, course: course)
+    package init(of crash: MemberCrash, at time: Int64, in analysis: RunAnalysis, _ cutOff: CutOff)
+    {
+        let exit = ObservedExit(crash: crash, time: time, analysis: analysis)
         func certainty(_ situation: ExitSituation) -> CutOff.Certainty? {
             cutOff.certainty(of: crash.member, startedAt: crash.startedAt, at: time, in: situation)
         }
@@ -35,13 +36,13 @@ private struct ObservedExit {
 
     let crash: MemberCrash
     let time: Int64
-    let course: RunCourse
+    let analysis: RunAnalysis
 
     private var start: Int64 { self.crash.startedAt ?? .min }
 
     /// The steps so far that have acted on the member.
     private var steps: [FaultRecord] {
-        self.course.faults.filter {
+        self.analysis.faults.filter {
             $0.requestedStart <= self.time && $0.resolved.contains(self.crash.member)
                 && !$0.spared.contains(self.crash.member)
         }
@@ -53,14 +54,14 @@ private struct ObservedExit {
 
     /// When an operation first started the member on new or damaged files.
     private func firstStart(by operation: FaultRecord) -> Int64 {
-        self.course.history.firstStart(of: self.crash.member, by: operation) ?? .max
+        self.analysis.history.firstStart(of: self.crash.member, by: operation) ?? .max
     }
 
     /// Every process of a removal is leaving, and those of a replacement until the new member starts.
     var isLeaving: Bool {
         self.operationsInProgress.contains {
             guard $0.fault.has(.removesMember) else { return false }
-            let successor = self.course.history.firstStart(of: self.crash.member, by: $0)
+            let successor = self.analysis.history.firstStart(of: self.crash.member, by: $0)
             return !$0.fault.has(.rejoins) || self.start < successor ?? $0.requestedStart
         }
     }
@@ -69,7 +70,7 @@ private struct ObservedExit {
     ///
     /// A member with etcd's API shows that by being ready. A panic is no refusal.
     var isJoining: Bool {
-        let isAccepted = self.crash.wasReady && self.course.history.hasEtcdAPI
+        let isAccepted = self.crash.wasReady && self.analysis.history.hasEtcdAPI
         return !isAccepted && !self.crash.isPanic
             && self.operationsInProgress.contains {
                 $0.fault.has(.rejoins)
@@ -80,8 +81,8 @@ private struct ObservedExit {
 
     /// The lab repeats a hand-over until its target leads, which deposes the leaders in between too.
     var isDeposed: Bool {
-        let timeline = self.course.timeline
-        return self.course.faults.contains { step in
+        let timeline = self.analysis.timeline
+        return self.analysis.faults.contains { step in
             guard step.isLeaderTransfer, step.requestedStart <= self.time,
                 self.time - Self.grace <= step.end ?? .max
             else { return false }
@@ -103,7 +104,7 @@ private struct ObservedExit {
     }
 
     var hasDamagedFiles: Bool {
-        let faults = self.course.faults
+        let faults = self.analysis.faults
         // A power loss that the lab failed to complete may have corrupted the files.
         return faults.haveDamaged(self.crash.member, at: self.time)
             || self.steps.contains { $0.fault.has(.cutsPower) && $0.isStuck }
@@ -113,7 +114,7 @@ private struct ObservedExit {
                     return faults.haveDamaged(self.crash.member, at: operation.requestedStart - 1)
                 }
                 // A roster event precedes the start of the member's replacement.
-                let isReplaced = self.course.history.events(of: RosterEvent.self).contains {
+                let isReplaced = self.analysis.history.events(of: RosterEvent.self).contains {
                     first < $0.time && $0.time < self.start
                 }
                 return operation.fault.kind.damagesDisk && !isReplaced

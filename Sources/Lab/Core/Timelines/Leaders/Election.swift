@@ -17,7 +17,7 @@ package struct Election: Interruption, Sendable, Hashable {
     var newTerms: Int64?
     /// From the loss of the old leader to the first evidence of the next.
     package var time: Range<Int64>
-    package var timeline = Timeline()
+    package var timeline = AvailabilityTimeline()
     package var isOver = true
     /// Whether a restore overlaps it, so that it has only the part outside the restore.
     package var isCutShort = false

@@ -24,7 +24,8 @@ package struct LeaderClaims: Sendable {
     /// The lengths of those, and of the overlaps that failed polls could hide, in order of time.
     package private(set) var overlapBounds: [OverlapBounds] = []
 
-    init(in history: History, _ timeline: RunTimeline, faults: [FaultRecord], until end: Int64) {
+    init(in history: History, _ timeline: ClusterTimeline, faults: [FaultRecord], until end: Int64)
+    {
         let start = timeline.start(of: .load) ?? 0
         var claims: [LeaderClaim] = []
         var latest: [String: Int] = [:]

@@ -1,6 +1,6 @@
 /// The timeline of a service's leader.
 package struct LeaderTimeline: Sendable {
-    package let timeline: Timeline
+    package let timeline: AvailabilityTimeline
     /// The times in which there may have been no leader during the load, ascending.
     package internal(set) var vacancies: [Election] = []
 

@@ -34,7 +34,7 @@ package struct Leaderships: LeaderEvidence {
     /// The times in which a lost leader was named again, but served nothing before it was replaced; ascending.
     private var silentReturns: [Range<Int64>] = []
 
-    private let timeline: RunTimeline
+    private let timeline: ClusterTimeline
     private let states: ClusterStates
     private let members: [String]
     private let end: Int64
@@ -52,7 +52,7 @@ package struct Leaderships: LeaderEvidence {
 
     init(
         of history: History,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         _ states: ClusterStates,
         faults: [FaultRecord],
         until end: Int64

@@ -19,7 +19,7 @@ struct PossibleClaims {
     init(
         _ claims: [LeaderClaim],
         in history: History,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         faults: [FaultRecord],
         during run: Range<Int64>
     ) {

@@ -33,7 +33,7 @@ struct RoleClaims: LeaderEvidence {
     private var promotions: Set<Int64> = []
 
     init(
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         _ states: ClusterStates,
         requests: LoadRequests,
         writes: OutageSearch,

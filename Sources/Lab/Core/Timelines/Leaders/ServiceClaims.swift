@@ -16,7 +16,7 @@ struct ServiceClaims {
     static func all(
         of claims: LeaderClaims,
         in history: History,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         _ states: ClusterStates,
         until end: Int64
     ) -> [ServiceClaims] {

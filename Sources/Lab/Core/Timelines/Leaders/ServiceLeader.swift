@@ -35,7 +35,7 @@ package struct ServiceLeader: Sendable {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// The leaders of the services with these names; without names, those of the first and all that had one.
     package func leaders(ofServices names: [String]?) -> [ServiceLeader] {
         let known = [self.firstService] + self.furtherServices

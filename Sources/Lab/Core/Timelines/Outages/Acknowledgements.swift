@@ -6,7 +6,7 @@ package struct Acknowledgements: Sendable {
     package let moments: [Int64]
     /// From the first request of this class to the end of the load; empty without a request.
     package let load: Range<Int64>
-    package let timeline: Timeline
+    package let timeline: AvailabilityTimeline
     /// The time for which a member must be tried in vain before a gap is an outage.
     let floor: Int64
     /// The gaps above the floor, ascending; lists and percentiles have only these.
@@ -103,7 +103,7 @@ package struct Acknowledgements: Sendable {
         guard let time = waits.max(by: { $0.count < $1.count }) else {
             return self.noOutage(during: election.time)
         }
-        let timeline = Timeline(
+        let timeline = AvailabilityTimeline(
             time,
             notServed: [time],
             excluded: self.excluded,

@@ -3,7 +3,7 @@ import Histories
 /// Answers which steps were active at a time, each from its request to an end of the caller's choice.
 struct ActiveSteps {
     struct Step {
-        /// Its position in `RunCourse.faults`.
+        /// Its position in `RunAnalysis.faults`.
         var position: Int
         var time: ClosedRange<Int64>
     }

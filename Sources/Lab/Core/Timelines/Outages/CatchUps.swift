@@ -4,12 +4,12 @@ import LabEvents
 
 /// The time that members took to catch up after faults.
 package struct CatchUps: Sendable {
-    private let timeline: RunTimeline
+    private let timeline: ClusterTimeline
     private let states: ClusterStates
     /// For each member, the times of its `caughtUp` events, ascending.
     private let times: [String: [Int64]]
 
-    init(history: History, _ timeline: RunTimeline, _ states: ClusterStates) {
+    init(history: History, _ timeline: ClusterTimeline, _ states: ClusterStates) {
         self.timeline = timeline
         self.states = states
         self.times = Dictionary(grouping: history.events(of: CatchUpEvent.self), by: \.event.member)

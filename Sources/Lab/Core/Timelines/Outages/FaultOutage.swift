@@ -27,7 +27,7 @@ package struct FaultOutage: Sendable, Hashable {
         }
     }
 
-    /// The fault's position in `RunCourse.faults`.
+    /// The fault's position in `RunAnalysis.faults`.
     package var fault: Int
     /// The time in which it was active: `FaultRecord.window`, or the effect of a failed operation.
     package var window: Range<Int64>

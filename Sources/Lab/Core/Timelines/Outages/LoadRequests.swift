@@ -26,9 +26,9 @@ struct LoadRequests: Sendable {
     /// The end of the workload, after which only the canary sends; nil if the history does not record it.
     let workloadEnd: Int64?
     private let expectedErrors: ExpectedErrors
-    let timeline: RunTimeline
+    let timeline: ClusterTimeline
 
-    init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
+    init(of history: History, _ timeline: ClusterTimeline, until duration: Int64) {
         // Another tool's history has no times, and therefore no outages.
         let limit = history.imported == nil ? timeline.loadEnd : 0
         self.history = history

@@ -27,7 +27,7 @@ package struct ObservedAvailability: Sendable, Hashable {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// Nil for a cluster that the lab ran, or injected faults into.
     package var availability: ObservedAvailability? {
         guard self.history.isOfExistingCluster, self.faults.isEmpty else { return nil }

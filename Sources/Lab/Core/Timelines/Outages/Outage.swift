@@ -5,7 +5,7 @@ package struct Outage: Interruption, Sendable, Hashable {
     /// From the first request that was open after an acknowledgement to the next acknowledgement.
     package var time: Range<Int64>
     /// Its spans, from the earlier acknowledgement on.
-    package var timeline = Timeline()
+    package var timeline = AvailabilityTimeline()
     /// Whether it ended before the requests did.
     package var isClosed = true
     package var isOver = true

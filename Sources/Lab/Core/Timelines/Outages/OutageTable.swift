@@ -9,7 +9,7 @@ struct OutageTable {
     /// The most spans of an outage that other rows examine, because thousands of rows can share it.
     private static let sharedSpansMax = 200
 
-    private let course: RunCourse
+    private let analysis: RunAnalysis
     private let requests: RequestIndex
     private let active: ActiveSteps
     private let elections: [Int?: [Election]]
@@ -20,38 +20,38 @@ struct OutageTable {
     /// The workload's operations that were not acknowledged, in order of their calls.
     private let unacknowledged: [Operation]
 
-    private var history: History { self.course.history }
-    private var timeline: RunTimeline { self.course.timeline }
+    private var history: History { self.analysis.history }
+    private var timeline: ClusterTimeline { self.analysis.timeline }
 
-    init(of course: RunCourse, _ requests: RequestIndex, _ active: ActiveSteps) {
-        self.course = course
+    init(of analysis: RunAnalysis, _ requests: RequestIndex, _ active: ActiveSteps) {
+        self.analysis = analysis
         self.requests = requests
         self.active = active
-        self.elections = Dictionary(grouping: course.vacancies, by: \.fault)
-        self.writes = Dictionary(grouping: course.writes.outages, by: \.fault)
-        self.reads = Dictionary(grouping: course.reads.outages, by: \.fault)
+        self.elections = Dictionary(grouping: analysis.vacancies, by: \.fault)
+        self.writes = Dictionary(grouping: analysis.writes.outages, by: \.fault)
+        self.reads = Dictionary(grouping: analysis.reads.outages, by: \.fault)
         func shown(_ outage: Outage) -> Outage {
             let spans = outage.timeline.spans
             guard spans.count > Self.sharedSpansMax else { return outage }
             let time = spans[0].time.lowerBound..<outage.time.upperBound
             var coarse = outage
-            coarse.timeline = Timeline(
+            coarse.timeline = AvailabilityTimeline(
                 time,
                 notServed: [time],
-                excluded: course.majority.gaps,
+                excluded: analysis.majority.gaps,
                 unknown: [UnknownTime(time, .resolution)]
             )
             return coarse
         }
-        self.shared = (course.writes.outages.map(shown), course.reads.outages.map(shown))
-        self.unacknowledged = course.history.operations.filter {
-            $0.outcome != .ok && !$0.isCanary && !course.history.isBesideLoad($0)
+        self.shared = (analysis.writes.outages.map(shown), analysis.reads.outages.map(shown))
+        self.unacknowledged = analysis.history.operations.filter {
+            $0.outcome != .ok && !$0.isCanary && !analysis.history.isBesideLoad($0)
         }
     }
 
     func row(of position: Int, recovery: Recovery?, catchUp: Int64?) -> FaultOutage {
-        let fault = self.course.faults[position]
-        let window = self.course.steps.window(of: position)
+        let fault = self.analysis.faults[position]
+        let window = self.analysis.steps.window(of: position)
         let elections = self.elections[position] ?? []
         let worst =
             elections.first { $0.newLeader == nil }
@@ -66,7 +66,7 @@ struct OutageTable {
             leadership: self.leadership(under: fault, during: window, worst),
             vacancy: worst,
             catchUp: catchUp,
-            needsCatchUp: self.course.catchUps.isNeeded(after: fault, window: window),
+            needsCatchUp: self.analysis.catchUps.isNeeded(after: fault, window: window),
             termsBurnt: newTerms.count == elections.count ? newTerms.reduce(0, &+) : nil,
             errors: self.errors(within: window.lowerBound..<disruption.upperBound),
             failedRequests: self.requests.failures(calledIn: disruption),
@@ -85,12 +85,12 @@ struct OutageTable {
     }
 
     private func addHitLeader(to row: inout FaultOutage, elections: [Election]) {
-        let fault = self.course.faults[row.fault]
+        let fault = self.analysis.faults[row.fault]
         switch row.leadership {
         case .notHit: break
         case .kept(let member):
             row.hasHitLeader = true
-            row.sharedElection = self.course.elections.overlapping(row.window).first {
+            row.sharedElection = self.analysis.elections.overlapping(row.window).first {
                 $0.oldLeader == member
             }
         case .changed, .lost:
@@ -100,9 +100,9 @@ struct OutageTable {
     }
 
     private func addOutages(to row: inout FaultOutage) {
-        let (course, position, window) = (self.course, row.fault, row.window)
+        let (analysis, position, window) = (self.analysis, row.fault, row.window)
         func overlapping(in outages: [Outage]) -> Outage? {
-            let time = course.steps.effects[position]
+            let time = analysis.steps.effects[position]
             return outages.overlapping(time).filter { $0.overlaps(step: position) }
                 .map { $0.suffix(from: time.lowerBound) }.widest
         }
@@ -113,23 +113,26 @@ struct OutageTable {
             }
             return answers.longestGap(during: vacancy)
         }
-        row.writeOutage = self.writes[position]?.longest ?? ordinaryGap(in: course.writes)
-        row.readOutage = self.reads[position]?.longest ?? ordinaryGap(in: course.reads)
+        row.writeOutage = self.writes[position]?.longest ?? ordinaryGap(in: analysis.writes)
+        row.readOutage = self.reads[position]?.longest ?? ordinaryGap(in: analysis.reads)
         row.overlappingWriteOutage = overlapping(in: self.shared.writes)
         row.overlappingReadOutage = overlapping(in: self.shared.reads)
         // No history shows how long the cluster would have taken without the restore.
         let own = [row.writeOutage, row.readOutage].compactMap(\.self).filter { !$0.isEmpty }
-        let last = [course.writes, course.reads].compactMap { $0.outages.overlapping(window).last }
+        let last = [analysis.writes, analysis.reads].compactMap {
+            $0.outages.overlapping(window).last
+        }
         row.areOutagesCutShort = ([window] + (own + last).map(\.time)).contains(
-            where: course.majority.touchesRestore
+            where: analysis.majority.touchesRestore
         )
     }
 
     /// A restore has the whole gap that clients saw as its downtime, and the time after its end as its outage.
     private func addDowntimes(to row: inout FaultOutage) {
-        let (course, position, window) = (self.course, row.fault, row.window)
-        let writes = course.writes.outages.overlapping(window) + self.writes[position, default: []]
-        let reads = course.reads.outages.overlapping(window) + self.reads[position, default: []]
+        let (analysis, position, window) = (self.analysis, row.fault, row.window)
+        let writes =
+            analysis.writes.outages.overlapping(window) + self.writes[position, default: []]
+        let reads = analysis.reads.outages.overlapping(window) + self.reads[position, default: []]
         func after(_ outages: ArraySlice<Outage>, in answers: Acknowledgements) -> Outage? {
             // No client saw the cluster after a restore that outlasted the load.
             guard window.upperBound < answers.load.upperBound else { return nil }
@@ -141,18 +144,18 @@ struct OutageTable {
             }
             return parts.longest ?? answers.noOutage(during: window)
         }
-        row.writeOutage = after(writes, in: course.writes)
-        row.readOutage = after(reads, in: course.reads)
-        row.writeDowntime = course.writes.outages.overlapping(window).widest
-        row.readDowntime = course.reads.outages.overlapping(window).widest
+        row.writeOutage = after(writes, in: analysis.writes)
+        row.readOutage = after(reads, in: analysis.reads)
+        row.writeDowntime = analysis.writes.outages.overlapping(window).widest
+        row.readDowntime = analysis.reads.outages.overlapping(window).widest
         // Of two restores in one outage, only the last shows when the service resumes.
         row.areOutagesCutShort = (writes + reads).flatMap(\.otherFaults)
-            .contains { $0 > position && course.faults[$0].isRestore }
+            .contains { $0 > position && analysis.faults[$0].isRestore }
     }
 
     /// Whether a request failed during a fault, or one of its members was out of service.
     private func hasDisrupted(_ row: FaultOutage, by fault: FaultRecord) -> Bool {
-        let absences = self.course.states.periods(within: row.disruption) {
+        let absences = self.analysis.states.periods(within: row.disruption) {
             fault.hit.contains(where: $0.isImpaired)
         }
         return row.failedRequests.total.failed > 0 || !absences.isEmpty
@@ -162,18 +165,20 @@ struct OutageTable {
     ///
     /// The rest of a recovery would only dilute the share of failed requests.
     private func disruption(of position: Int, recovery: Recovery?) -> Range<Int64> {
-        let window = self.course.steps.window(of: position)
+        let window = self.analysis.steps.window(of: position)
         // An outage that never ends is no part of the recovery, and may have begun before the step.
-        let open = self.course.writes.outages.overlapping(window).suffix(1).filter { !$0.isClosed }
+        let open = self.analysis.writes.outages.overlapping(window).suffix(1).filter {
+            !$0.isClosed
+        }
         let back = (self.writes[position, default: []] + open).map(\.time.upperBound)
             .reduce(max(window.upperBound, recovery?.time.upperBound ?? .min), max)
-        let end = min(back, self.course.steps.reach(of: position))
-        let sent = self.course.requests.sent
+        let end = min(back, self.analysis.steps.reach(of: position))
+        let sent = self.analysis.requests.sent
         let calls = sent[sent.countInFront { $0.call < window.upperBound }...].prefix {
             $0.call < end
         }
-        let lastFailure = calls.last(where: self.course.requests.hasFailed)
-        let start = min(self.course.faults[position].requestedStart, window.lowerBound)
+        let lastFailure = calls.last(where: self.analysis.requests.hasFailed)
+        let start = min(self.analysis.faults[position].requestedStart, window.lowerBound)
         return start..<(lastFailure.map { $0.call + 1 } ?? window.upperBound)
     }
 
@@ -187,7 +192,7 @@ struct OutageTable {
             return election.isSameTerm
                 ? .kept(member: member) : .changed(member: member, term: term)
         }
-        if fault.isRestore || fault.touches(self.course.program.instances) { return .notHit }
+        if fault.isRestore || fault.touches(self.analysis.program.instances) { return .notHit }
         let last = fault.isOperation ? window.upperBound : fault.start
         let leaders = self.timeline.leaders
         return leaders[leaders.countInFront { $0.time.upperBound < fault.requestedStart }...]
@@ -197,7 +202,7 @@ struct OutageTable {
 
     private func errors(within window: Range<Int64>) -> [FaultOutage.ErrorCount] {
         let first = self.unacknowledged.countInFront {
-            $0.call < window.lowerBound - self.course.setup.clientTimeout
+            $0.call < window.lowerBound - self.analysis.setup.clientTimeout
         }
         return ErrorTally.count(
             self.unacknowledged[first...].prefix { $0.call <= window.upperBound },
@@ -206,7 +211,7 @@ struct OutageTable {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// The time from the loss of the leader to the next acknowledged operation of a class.
     ///
     /// A late response from the old term does not count, and neither does time without a quorum. Nil if

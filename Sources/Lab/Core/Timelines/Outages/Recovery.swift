@@ -3,7 +3,7 @@ package struct Recovery: Interruption, Sendable, Hashable {
     /// If its end was not seen, it lasts until the last sign that the cluster had not recovered.
     package var time: Range<Int64>
     /// Its spans, up to the first acknowledged write.
-    package var timeline: Timeline
+    package var timeline: AvailabilityTimeline
     /// Why its end was not seen; nil if it was.
     package var whyOpen: UnknownReason?
     package var fault: Int?

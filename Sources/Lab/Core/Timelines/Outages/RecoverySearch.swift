@@ -30,7 +30,7 @@ struct RecoverySearch {
     }
 
     private let steps: StepTimes
-    private let timeline: RunTimeline
+    private let timeline: ClusterTimeline
     private let states: ClusterStates
     private let writes: Acknowledgements
     private let circumstances: Circumstances
@@ -46,7 +46,7 @@ struct RecoverySearch {
 
     init(
         _ steps: StepTimes,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         _ states: ClusterStates,
         _ load: LoadRequests,
         writes: Acknowledgements,

@@ -12,7 +12,12 @@ struct StepTimes: Sendable {
     private let starts: [Int64]
     private let end: Int64
 
-    init(_ faults: [FaultRecord], in history: History, _ timeline: RunTimeline, until end: Int64) {
+    init(
+        _ faults: [FaultRecord],
+        in history: History,
+        _ timeline: ClusterTimeline,
+        until end: Int64
+    ) {
         let failures = history.failureTimes
         self.faults = faults
         self.end = end
@@ -26,7 +31,7 @@ struct StepTimes: Sendable {
     private static func effect(
         of fault: FaultRecord,
         failure: Int64?,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         until end: Int64
     ) -> Range<Int64> {
         var stop = fault.window(until: end).upperBound

@@ -54,7 +54,7 @@ struct InstanceTimes: Sendable {
 
     /// The parts of a period in which no instance of these programs could work.
     func idle(_ programs: Set<String>, during time: Range<Int64>) -> [Range<Int64>] {
-        self.processes.keys.filter { programs.contains(ProgramCourse.program(of: $0)) }
+        self.processes.keys.filter { programs.contains(ProgramTimeline.program(of: $0)) }
             .flatMap { self.working($0, during: time) }.merged.gaps(in: time)
     }
 }

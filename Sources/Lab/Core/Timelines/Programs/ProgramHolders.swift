@@ -60,7 +60,7 @@ package struct ProgramHolders: Sendable {
             return ([elected] + reported).compactMap(\.self)
         }
         let heal = faults.map { $0.requestedEnd ?? $0.start }.max() ?? History.times.lowerBound
-        let programs = Dictionary(grouping: events) { ProgramCourse.program(of: $0.instance) }
+        let programs = Dictionary(grouping: events) { ProgramTimeline.program(of: $0.instance) }
         self.lacksFinalHolder = election?.hasHolder(after: heal) == false
         self.lacksFinalAction = programs.values.contains {
             Self.lacksAction(among: $0, after: heal)

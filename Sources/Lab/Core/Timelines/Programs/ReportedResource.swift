@@ -39,7 +39,7 @@ struct ReportedResource: HolderEvidence {
     }
 
     func hasAction(of programs: Set<String>) -> Bool {
-        self.tenures.contains { programs.contains(ProgramCourse.program(of: $0.instance)) }
+        self.tenures.contains { programs.contains(ProgramTimeline.program(of: $0.instance)) }
     }
 
     func firstAction(from time: Int64, where counts: (Tenure) -> Bool) -> Tenure? {

@@ -52,7 +52,7 @@ package struct Takeover: Sendable, Hashable {
                 start = own
             }
         }
-        let programs = Set([holder, successor].compactMap(\.self).map(ProgramCourse.program))
+        let programs = Set([holder, successor].compactMap(\.self).map(ProgramTimeline.program))
         let acting = reported.filter { $0.hasAction(of: programs) }
         let elected = acting.isEmpty ? nil : next
         let last = next.flatMap { next -> Tenure? in
@@ -61,7 +61,7 @@ package struct Takeover: Sendable, Hashable {
             let again = later.drop { $0 != next }.first { $0.instance == holder }
             let actions = acting.compactMap { resource in
                 resource.firstAction(from: next.start.lowerBound) {
-                    programs.contains(ProgramCourse.program(of: $0.instance))
+                    programs.contains(ProgramTimeline.program(of: $0.instance))
                         && ($0.instance != holder
                             || again?.start.lowerBound ?? .max <= $0.time.lowerBound)
                 }

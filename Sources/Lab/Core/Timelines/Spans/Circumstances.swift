@@ -19,7 +19,7 @@ package struct Circumstances: Sendable {
 
     init(
         of history: History,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         faults: [FaultRecord],
         majority: MajorityTime,
         lateness: LabLateness,
@@ -55,8 +55,8 @@ package struct Circumstances: Sendable {
         unknown: [UnknownTime],
         needsQuorum: Bool = true,
         excluded: [Range<Int64>] = []
-    ) -> Timeline {
-        Timeline(
+    ) -> AvailabilityTimeline {
+        AvailabilityTimeline(
             self.run.lowerBound..<max(self.run.upperBound, notServed.last?.upperBound ?? .min),
             notServed: notServed,
             excluded: needsQuorum ? self.majority.gaps : excluded,
@@ -70,10 +70,10 @@ package struct Circumstances: Sendable {
         unknown: [UnknownTime] = [],
         needsQuorum: Bool = true,
         excluding others: [Range<Int64>] = []
-    ) -> Timeline {
+    ) -> AvailabilityTimeline {
         let gaps = needsQuorum ? self.majority.gaps : []
         let shared = self.interference(during: time) + (needsQuorum ? self.unknownQuorum : [])
-        return Timeline(
+        return AvailabilityTimeline(
             time,
             notServed: [time],
             excluded: others.isEmpty ? gaps : (gaps.parts(of: time) + others).merged,
@@ -124,7 +124,7 @@ package struct Circumstances: Sendable {
 
     private static func failures(
         of history: History,
-        _ timeline: RunTimeline,
+        _ timeline: ClusterTimeline,
         faults: [FaultRecord],
         during run: Range<Int64>
     ) -> [UnknownTime] {
@@ -148,7 +148,8 @@ package struct Circumstances: Sendable {
     }
 
     /// The loss of a host is noticed late, so all time before it is in doubt.
-    private static func lostHosts(_ timeline: RunTimeline, since start: Int64) -> [UnknownTime] {
+    private static func lostHosts(_ timeline: ClusterTimeline, since start: Int64) -> [UnknownTime]
+    {
         timeline.members.flatMap(\.spans).filter { $0.state == .unreachable }.map { span in
             var unknown = UnknownTime(start..<span.time.upperBound + 1, .lostHost)
             unknown.lastsUntilServed = true

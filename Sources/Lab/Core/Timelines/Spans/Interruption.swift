@@ -8,14 +8,14 @@ package protocol Period {
 /// An outage, a time without a leader or a recovery: a part of a timeline that is not served.
 package protocol Interruption: Period {
     /// Its spans. They begin before `time` if it may have begun unseen.
-    var timeline: Timeline { get }
+    var timeline: AvailabilityTimeline { get }
     /// Whether the lab saw its end.
     var isClosed: Bool { get }
     /// Whether it is known not to have lasted longer, had the load and the faults gone on.
     var isOver: Bool { get }
     /// Why it has no upper bound; nil if it is over.
     var whyOpen: UnknownReason? { get }
-    /// The position in `RunCourse.faults` of the step in whose row it counts; nil if there is none.
+    /// The position in `RunAnalysis.faults` of the step in whose row it counts; nil if there is none.
     var fault: Int? { get }
 }
 

@@ -11,7 +11,7 @@ protocol Checker {
     var expected: ExpectationResult.Limit { get }
     /// The feature of the store without which it does not apply.
     var feature: StoreFeature? { get }
-    func check(_ course: RunCourse) -> ExpectationResult
+    func check(_ analysis: RunAnalysis) -> ExpectationResult
 }
 
 /// The number of things of one kind that a check has examined.
@@ -37,8 +37,8 @@ extension Checker {
     var service: String? { nil }
     var feature: StoreFeature? { nil }
 
-    func result(of course: RunCourse) -> ExpectationResult {
-        var result = self.check(course).named(self.name, expected: self.expected)
+    func result(of analysis: RunAnalysis) -> ExpectationResult {
+        var result = self.check(analysis).named(self.name, expected: self.expected)
         result.subject = self.service
         return result
     }

@@ -29,23 +29,23 @@ struct CrashReview {
     private var doubted: Set<UndeclaredExit> = []
     private var advice = ExitAdvice()
 
-    private let course: RunCourse
+    private let analysis: RunAnalysis
     private let services: MemberServices
     private let cutOff: CutOff
     private let interruptions: [String: [(time: Int64, event: InterruptedCallEvent)]]
 
-    init(of course: RunCourse) {
-        self.course = course
-        self.services = MemberServices(in: course.history)
-        self.cutOff = CutOff(in: course.history, faults: course.faults)
+    init(of analysis: RunAnalysis) {
+        self.analysis = analysis
+        self.services = MemberServices(in: analysis.history)
+        self.cutOff = CutOff(in: analysis.history, faults: analysis.faults)
         self.interruptions = Dictionary(
-            grouping: course.history.events(of: InterruptedCallEvent.self),
+            grouping: analysis.history.events(of: InterruptedCallEvent.self),
             by: \.event.member
         )
         // A run can end in its setup. Other histories have no phases.
-        let hasSetup = course.timeline.start(of: .setup) != nil
-        let load = course.timeline.start(of: .load) ?? (hasSetup ? .max : .min)
-        let crashes = course.history.events(of: MemberCrash.self)
+        let hasSetup = analysis.timeline.start(of: .setup) != nil
+        let load = analysis.timeline.start(of: .load) ?? (hasSetup ? .max : .min)
+        let crashes = analysis.history.events(of: MemberCrash.self)
         for (time, crash) in crashes {
             let hasExit = crash.signal != nil || crash.exitStatus ?? 0 != 0
             if time < load {
@@ -61,7 +61,7 @@ struct CrashReview {
                 self.name(crash, at: time, because: "it may have caught that error and gone on")
             }
         }
-        for (time, crash) in course.history.exitsWithoutCrashEvent where time > 0 {
+        for (time, crash) in analysis.history.exitsWithoutCrashEvent where time > 0 {
             if time < load {
                 self.name(crash, at: time, because: "the load had not begun")
             } else if let status = crash.failedStatus {
@@ -69,7 +69,7 @@ struct CrashReview {
             }
         }
         self.remarks += self.advice.remarks
-        self.outcome.append(CheckOutcome(undecided: course.membersLeftDown(self.services)))
+        self.outcome.append(CheckOutcome(undecided: analysis.membersLeftDown(self.services)))
     }
 
     private mutating func judge(
@@ -80,7 +80,7 @@ struct CrashReview {
     ) {
         let member = crash.member
         let service = self.services.service(of: member)
-        guard let declaration = self.course.history.exitDeclaration(ofService: service) else {
+        guard let declaration = self.analysis.history.exitDeclaration(ofService: service) else {
             let sentence =
                 "\(member) exited, and this tern cannot read the declaration of its exits."
             return self.outcome.doubt(.incompleteHistory, sentence)
@@ -89,7 +89,7 @@ struct CrashReview {
             declaration.allows(status: status, isPanic: crash.isPanic, when: situation)
         }
         let toDeclare =
-            self.course.history.declaresExits(ofService: service)
+            self.analysis.history.declaresExits(ofService: service)
             ? [] : ExitDeclaration.situationsToDeclare
         func advise(_ situation: ExitSituation) {
             let excused = declaration.removing(toDeclare)
@@ -101,9 +101,9 @@ struct CrashReview {
                 excused: excused
             )
         }
-        let seen = ExitCircumstances(of: crash, at: time, in: self.course, self.cutOff)
+        let seen = ExitCircumstances(of: crash, at: time, in: self.analysis, self.cutOff)
         if let situation = seen.situations.last(where: { allows($0) && !toDeclare.contains($0) }) {
-            // `RunCourse.exits` lacks the exits after a signal.
+            // `RunAnalysis.exits` lacks the exits after a signal.
             self.name(crash, at: time, because: situation.clause, always: situation == .stopped)
         } else if self.followsInterruption(crash, at: time) {
             self.outcome.doubt(
@@ -122,7 +122,7 @@ struct CrashReview {
         } else if seen.possible.contains(where: allows) {
             self.outcome.doubt(
                 .possibleSelfFencing,
-                "\(member) exited at \(self.course.clock.moment(time)), when losses or delays may have cut it off; see logs/\(member).log."
+                "\(member) exited at \(self.analysis.clock.moment(time)), when losses or delays may have cut it off; see logs/\(member).log."
             )
             self.name(crash, at: time, because: "it may have been cut off")
         } else if let step = self.misleadingStep(of: member, before: time, seen) {
@@ -134,7 +134,7 @@ struct CrashReview {
         } else if !hasCrashEvent {
             self.outcome.doubt(
                 .incompleteHistory,
-                "\(member) ended with \(crash.exitText) at \(self.course.clock.moment(time)), and the history lacks the circumstances."
+                "\(member) ended with \(crash.exitText) at \(self.analysis.clock.moment(time)), and the history lacks the circumstances."
             )
             self.name(crash, at: time, because: "the history lacks its circumstances")
         } else {
@@ -159,7 +159,7 @@ struct CrashReview {
         let quote = words.map { " (\"\($0)\")" } ?? ""
         self.outcome.doubt(
             .undeclaredExit,
-            "\(crash.member) ended with \(crash.exitText) at \(self.course.clock.moment(time)) after \(event)\(quote). It may have crashed, because no such exit is declared; see logs/\(crash.member).log."
+            "\(crash.member) ended with \(crash.exitText) at \(self.analysis.clock.moment(time)) after \(event)\(quote). It may have crashed, because no such exit is declared; see logs/\(crash.member).log."
         )
     }
 
@@ -171,7 +171,7 @@ struct CrashReview {
         before time: Int64,
         _ seen: ExitCircumstances
     ) -> FaultRecord? {
-        self.course.faults.first {
+        self.analysis.faults.first {
             $0.mayHaveMisled(member) && $0.requestedStart <= time
                 && ($0.fault.has(.shiftsClocks) || seen.situations.contains(.diskError))
         }
@@ -195,8 +195,8 @@ struct CrashReview {
     }
 
     private var interceptsCalls: Bool {
-        let needs = self.course.faults.flatMap(\.fault.requirements)
-        return !self.course.history.hasEtcdAPI
+        let needs = self.analysis.faults.flatMap(\.fault.requirements)
+        return !self.analysis.history.hasEtcdAPI
             && [Capability.fileCalls, .syncCalls, .clocks].contains(where: needs.contains)
     }
 
@@ -222,14 +222,14 @@ struct CrashReview {
         let quote = crash.firstLine.map { " Its log says: \($0.prefix(Self.quoteMax))" } ?? ""
         guard self.named.insert(crash.member + verb + quote).inserted else { return }
         let hasExit = crash.exitStatus != nil || crash.signal != nil
-        let moment = hasExit ? " at \(self.course.clock.moment(time))" : ""
+        let moment = hasExit ? " at \(self.analysis.clock.moment(time))" : ""
         self.remarks.append(
             "\(crash.member) \(verb)\(moment). This is not counted as a violation, because \(reason).\(quote)"
         )
     }
 
     private func finding(_ crash: MemberCrash, at time: Int64) -> Violation {
-        let steps = CrashSteps(of: crash, at: time, among: self.course.faults)
+        let steps = CrashSteps(of: crash, at: time, among: self.analysis.faults)
         let exit = crash.exitText
         var violation = Violation(
             .memberCrash,

@@ -6,8 +6,8 @@ struct DigestChecker: Checker {
     let name = CheckName.digests
     let comparison: DigestComparison
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        if let violation = self.comparison.violation(in: course.history) {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        if let violation = self.comparison.violation(in: analysis.history) {
             return .violated(violation)
         }
         guard self.comparison.hasPeers else {

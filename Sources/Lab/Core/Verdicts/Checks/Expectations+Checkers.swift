@@ -9,11 +9,11 @@ extension Expectations {
     func results(
         of data: DataCheck,
         model: any DataModel,
-        course: RunCourse,
+        analysis: RunAnalysis,
         digests: DigestComparison
     ) -> [ExpectationResult] {
         let checks = data.results
-        let load = LoadTally(of: course.history)
+        let load = LoadTally(of: analysis.history)
         let checksAPIReads = self.apiReads && self.linearizable
         let checksOrder = self.checksOrder && data.properties == nil
         var checkers: [(any Checker)?] = [
@@ -28,26 +28,27 @@ extension Expectations {
                 LostWriteChecker(limit: $0, checks: checks, model: model, load: load)
             },
             self.exitStatus.map { ExitChecker(status: $0, services: self.serviceInstances) },
-            course.program.holders.isObserved ? TakeoverChecker(limit: self.takeoverWithin) : nil,
+            analysis.program.holders.isObserved ? TakeoverChecker(limit: self.takeoverWithin) : nil,
             self.takeoverWithin.map { TakeoverLimit(limit: $0) },
-            self.exclusive ? course.exclusivity : nil,
-            self.convergesWithin != nil || course.program.declaresKeys
+            self.exclusive ? analysis.exclusivity : nil,
+            self.convergesWithin != nil || analysis.program.declaresKeys
                 ? ConvergenceCheck(
-                    course.history,
-                    faults: course.faults,
+                    analysis.history,
+                    faults: analysis.faults,
                     limit: self.convergesWithin
                 ) : nil,
             self.forbiddenLogs.isEmpty ? nil : ForbiddenLogChecker(texts: self.forbiddenLogs),
             self.requiredLogs.isEmpty ? nil : RequiredLogChecker(texts: self.requiredLogs),
         ]
-        for limit in self.limits(in: course) { checkers.append(limit) }
+        for limit in self.limits(in: analysis) { checkers.append(limit) }
         checkers.append(self.failedRequests)
         if self.agreement { checkers.append(AgreementChecker()) }
         if !digests.isEmpty { checkers.append(DigestChecker(comparison: digests)) }
         if self.progress { checkers.append(ProgressChecker()) }
         var results = checkers.compactMap(\.self).map { checker in
-            guard let feature = checker.feature, course.history.storeLacks(feature.rawValue) else {
-                return checker.result(of: course)
+            guard let feature = checker.feature, analysis.history.storeLacks(feature.rawValue)
+            else {
+                return checker.result(of: analysis)
             }
             return ExpectationResult.notApplicable("the store lacks \(feature.rawValue)").named(
                 checker.name,
@@ -55,18 +56,18 @@ extension Expectations {
             )
         }
         results = (data.properties ?? []) + results
-        let hasTriedProgress = !course.history.events(of: ProgressEvent.self).isEmpty
+        let hasTriedProgress = !analysis.history.events(of: ProgressEvent.self).isEmpty
         if !hasTriedProgress, results.contains(where: { $0.status == .violated }),
             let index = results.firstIndex(where: { $0.name == .progress })
         {
             let cause =
-                course.isUnfinished ? "the run was interrupted" : "the run ended at its violation"
+                analysis.isUnfinished ? "the run was interrupted" : "the run ended at its violation"
             results[index] = ExpectationResult.notApplicable(cause)
                 .named(.progress)
         }
         if results.contains(where: { $0.status == .violated }) {
             // After a violation that it finds at once, the lab waits neither for a holder nor for a program's exit.
-            let holders = course.program.holders
+            let holders = analysis.program.holders
             let hasWaited =
                 hasTriedProgress || holders.takeovers.contains { $0.waited > holders.patience }
             let isTooSlow = results.contains {
@@ -87,6 +88,6 @@ extension Expectations {
         let versions = ExpectationResult.notApplicable("the store lacks version").named(
             .keyVersions
         )
-        return results + (course.history.lacksVersions ? [versions] : [])
+        return results + (analysis.history.lacksVersions ? [versions] : [])
     }
 }

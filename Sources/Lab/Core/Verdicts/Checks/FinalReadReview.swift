@@ -6,11 +6,11 @@ import Timelines
 
 /// Whether the members that should serve at the end of a run have answered.
 struct FinalReadReview {
-    private let course: RunCourse
+    private let analysis: RunAnalysis
     private let model: any DataModel
 
-    init(of course: RunCourse, model: any DataModel) {
-        self.course = course
+    init(of analysis: RunAnalysis, model: any DataModel) {
+        self.analysis = analysis
         self.model = model
     }
 
@@ -31,7 +31,7 @@ struct FinalReadReview {
 
     /// The lack of a final read through a member from which the run demands progress.
     private var missingRead: Undecided? {
-        let history = self.course.history
+        let history = self.analysis.history
         // `FinalAnswers` does this for an own workload.
         guard !history.hasOwnWorkload, let plan = history.events(of: ProgressEvent.self).last?.event
         else { return nil }
@@ -53,7 +53,7 @@ struct FinalReadReview {
     ///
     /// Each is a doubt, or a remark if it is excused.
     private var unreadableReplicas: (doubts: [Undecided], remarks: [String]) {
-        let history = self.course.history
+        let history = self.analysis.history
         guard !history.hasEtcdAPI, !history.hasOwnWorkload,
             let label = history.labels.firstIndex(of: History.finalLabel)
         else {
@@ -68,7 +68,7 @@ struct FinalReadReview {
             let error = history.labels[Int(last.error)].escapingControls
             let failure =
                 "\(member) served at first, but its final read ends with \"\(error)\"."
-            if self.course.faults.haveDamaged(member, at: last.call) {
+            if self.analysis.faults.haveDamaged(member, at: last.call) {
                 remarks.append("\(failure) That is allowed, because the lab had damaged its files.")
             } else if self.model.countsLostWrites
                 || Self.wasRepeated(last, among: reads, in: history)
@@ -95,11 +95,11 @@ struct FinalReadReview {
     }
 
     private var idleNewMember: Undecided? {
-        let history = self.course.history
-        let voters = self.course.timeline.voters(at: self.course.duration)
+        let history = self.analysis.history
+        let voters = self.analysis.timeline.voters(at: self.analysis.duration)
         for wanted in [OperationClass.read, .write] {
             for member in history.addedMembers(dueToServe: wanted)
-            where voters.contains(member) && !self.course.faults.haveDamaged(member, at: .max) {
+            where voters.contains(member) && !self.analysis.faults.haveDamaged(member, at: .max) {
                 let index = history.members.firstIndex(of: member)
                 let requests = history.operations.filter {
                     Int($0.member) == index && history.operationClass($0) == wanted

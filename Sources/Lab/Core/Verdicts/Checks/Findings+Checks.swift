@@ -9,36 +9,41 @@ extension Findings {
     ///
     /// Those of a later group read the findings of the earlier ones.
     init(
-        of course: RunCourse,
+        of analysis: RunAnalysis,
         held expectations: Expectations,
         model: any DataModel,
         data: DataCheck,
         known: CheckOutcome
     ) {
-        let operations = OperationReview(data, in: course, held: expectations)
-        let digests = DigestComparison(of: course.history)
-        let results = expectations.results(of: data, model: model, course: course, digests: digests)
-            .map(operations.weighed)
-        let finalReads = FinalReadReview(of: course, model: model)
+        let operations = OperationReview(data, in: analysis, held: expectations)
+        let digests = DigestComparison(of: analysis.history)
+        let results = expectations.results(
+            of: data,
+            model: model,
+            analysis: analysis,
+            digests: digests
+        )
+        .map(operations.weighed)
+        let finalReads = FinalReadReview(of: analysis, model: model)
         var findings = Findings(
             numbering:
-                course.ownChecks + course.memberChecks(digests: digests) + [
+                analysis.ownChecks + analysis.memberChecks(digests: digests) + [
                     CheckResult(.nothingKnown, known), operations.result, finalReads.result,
-                    LeaderReview(course: course).result(beside: results),
+                    LeaderReview(analysis: analysis).result(beside: results),
                     CheckResult(
                         .allKeysServedAgain,
-                        doubts: [expectations.progress ? course.unservedKeys : nil]
+                        doubts: [expectations.progress ? analysis.unservedKeys : nil]
                     ),
                     CheckResult(
                         .holdersWereExclusive,
-                        violations: [expectations.exclusive ? course.exclusivity.violation : nil]
+                        violations: [expectations.exclusive ? analysis.exclusivity.violation : nil]
                     ),
                 ]
         )
         findings = findings.adding([finalReads.addedMembers(after: findings)])
 
         let isViolated = findings.status == .violated || results.contains { $0.status == .violated }
-        let size = LoadSize(of: course.history, least: expectations.operationsMin)
+        let size = LoadSize(of: analysis.history, least: expectations.operationsMin)
         // Without any answer, each expectation would only repeat the doubt about the load.
         let hasAnswers = data.results.sweep.ok > 0 || expectations.operationsMin == 0
         let checks = results.enumerated().map { position, result in
@@ -57,7 +62,7 @@ extension Findings {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// The checks of the lab itself: its delays, its faults and its record.
     fileprivate var ownChecks: [CheckResult] {
         let effects = FaultEffects(of: self)

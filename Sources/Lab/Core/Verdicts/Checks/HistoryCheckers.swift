@@ -11,12 +11,12 @@ struct OrderChecker: Checker {
     var name: CheckName { self.data.name }
     var expected: ExpectationResult.Limit { self.data.expected }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         if var failure = ExpectationResult(self.data.results.order) {
             if let observed = self.data.observed { failure.observed = observed }
             return failure
         }
-        let (history, load) = (course.history, self.load)
+        let (history, load) = (analysis.history, self.load)
         // Another tool's history has no load that the lab could count.
         guard history.imported == nil else {
             return .met([Evidence(self.data.results.sweep.ok, "operation")])
@@ -59,9 +59,9 @@ struct WatchChecker: Checker {
     let name = CheckName.watch
     let report: CheckOutcome?
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         guard let report = self.report else { return .notApplicable("no watch") }
-        let history = course.history
+        let history = analysis.history
         let batches = history.watchBatches.filter { $0.process < History.firstFinalReadProcess }
         let reason = batches.last { $0.reason != 0 }.map {
             "; the last error was \"\(history.labels[Int($0.reason)])\""
@@ -83,7 +83,7 @@ struct LeaseChecker: Checker {
     let report: CheckOutcome?
     let load: LoadTally
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         guard let report = self.report else { return .notApplicable("no lease") }
         let grants = self.load.grants
         return ExpectationResult(report.verdict)
@@ -91,7 +91,7 @@ struct LeaseChecker: Checker {
                 Evidence(
                     grants.served,
                     "lease",
-                    ifNone: grants.failure("lease grant", in: course.history)
+                    ifNone: grants.failure("lease grant", in: analysis.history)
                 ),
                 Evidence(report.evidence, "response"),
             ])
@@ -102,7 +102,7 @@ struct PermissionChecker: Checker {
     let name = CheckName.users
     let report: CheckOutcome?
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         guard let report = self.report else { return .notApplicable("no user") }
         return ExpectationResult(report.verdict) ?? .met([Evidence(report.judged, "request")])
     }

@@ -12,11 +12,11 @@ struct LeaderReview {
     /// The longest time from a vote to the first poll that shows its winner, in nanoseconds.
     private static let electionLag: Int64 = 3_000_000_000
 
-    let course: RunCourse
+    let analysis: RunAnalysis
 
     /// An exceeded limit among `results` names the longest overlap itself.
     func result(beside results: [ExpectationResult]) -> CheckResult {
-        var overlaps = self.course.claims.overlaps
+        var overlaps = self.analysis.claims.overlaps
         let longest = overlaps.indices.max { overlaps[$0].time.count < overlaps[$1].time.count }
         if let longest,
             results.contains(where: { $0.name == .leaderOverlap && $0.status == .violated })
@@ -32,7 +32,7 @@ struct LeaderReview {
 
     private func remarks(on all: [LeaderClaims.Overlap]) -> [String] {
         let omitted = all.count - Self.remarksMax
-        return all.prefix(Self.remarksMax).map { $0.sentence(on: self.course.clock) }
+        return all.prefix(Self.remarksMax).map { $0.sentence(on: self.analysis.clock) }
             + (omitted > 0
                 ? ["verdict.json lists \(Figures.quantity(omitted, "more overlap")) of leaders."]
                 : [])
@@ -41,9 +41,9 @@ struct LeaderReview {
     /// The first time that a second member claimed a term.
     private var violation: Violation? {
         // The owner of another cluster may restore it unseen.
-        guard self.course.timeline.start(of: .setup) != nil else { return nil }
+        guard self.analysis.timeline.start(of: .setup) != nil else { return nil }
         var holders: [String: [Int64: LeaderClaim]] = [:]
-        for claim in self.course.claims.ofMembers {
+        for claim in self.analysis.claims.ofMembers {
             guard let term = claim.term else { continue }
             guard let holder = holders[claim.service]?[term],
                 !self.mayHaveLostVotes(from: holder, to: claim)
@@ -52,7 +52,7 @@ struct LeaderReview {
                 continue
             }
             guard holder.member != claim.member else { continue }
-            let clock = self.course.clock
+            let clock = self.analysis.clock
             var violation = Violation(
                 .twoLeaders,
                 sentence: "Two members were leaders in the same term.",
@@ -69,9 +69,9 @@ struct LeaderReview {
     /// Whether the lab itself has taken a member's data away, so that it could vote again.
     private func mayHaveLostVotes(from first: LeaderClaim, to second: LeaderClaim) -> Bool {
         // Operations change only the first service.
-        guard self.course.timeline.voters.contains(where: { $0.members.contains(second.member) })
+        guard self.analysis.timeline.voters.contains(where: { $0.members.contains(second.member) })
         else { return false }
-        let faults = self.course.faults
+        let faults = self.analysis.faults
         return faults.contains { fault in
             guard fault.fault.has(.discardsData), fault.fault.has(.rejoins) || fault.isRestore,
                 fault.requestedStart <= second.since, !fault.hasSparedAll

@@ -7,20 +7,20 @@ struct ForbiddenLogChecker: Checker {
     let name = CheckName.forbiddenLogs
     let texts: [LogText]
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let matches = course.history.events(of: LogMatchEvent.self)
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let matches = analysis.history.events(of: LogMatchEvent.self)
         if let (time, match) = matches.first(where: { self.texts.contains($0.event.text) }) {
             let log = "logs/\(match.member).log"
             return .violated(
-                "\(match.member) logged \(match.text.phrase) at \(course.clock.moment(time)).",
+                "\(match.member) logged \(match.text.phrase) at \(analysis.clock.moment(time)).",
                 witness: match.line.map { "In \(log): \($0.escapingControls)" }
                     ?? "The line is in \(log)."
             )
         }
-        guard let search = course.history.events(of: LogSearchEvent.self).first?.event else {
+        guard let search = analysis.history.events(of: LogSearchEvent.self).first?.event else {
             return .undecided("The history has no search of the members' logs.")
         }
-        if let skip = course.history.firstSkip(among: self.texts) {
+        if let skip = analysis.history.firstSkip(among: self.texts) {
             return .undecided(skip.sentence)
         }
         guard search.incomplete.isEmpty else {
@@ -40,12 +40,14 @@ struct RequiredLogChecker: Checker {
     let name = CheckName.requiredLogs
     let texts: [LogText]
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let missing = course.history.unlogged(among: self.texts)
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let missing = analysis.history.unlogged(among: self.texts)
         guard !missing.isEmpty else { return .met([Evidence(self.texts.count, "text")]) }
-        if let skip = course.history.firstSkip(among: missing) { return .undecided(skip.sentence) }
+        if let skip = analysis.history.firstSkip(among: missing) {
+            return .undecided(skip.sentence)
+        }
         let list = missing.map(\.phrase).joined(separator: " or ")
-        let matches = course.history.events(of: LogMatchEvent.self)
+        let matches = analysis.history.events(of: LogMatchEvent.self)
         let wasLoggedOutside = matches.contains { missing.contains($0.event.text) }
         let time = wasLoggedOutside ? " after the load began and before the run ended" : ""
         return .undecided(

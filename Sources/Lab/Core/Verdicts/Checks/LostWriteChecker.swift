@@ -15,8 +15,8 @@ struct LostWriteChecker: Checker {
 
     var expected: ExpectationResult.Limit { .count(self.limit) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let history = course.history
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let history = analysis.history
         guard self.model.countsLostWrites else {
             return .notApplicable("a register shows them only as stale reads")
         }

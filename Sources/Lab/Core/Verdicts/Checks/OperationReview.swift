@@ -12,15 +12,15 @@ struct OperationReview {
     private let excuse: Undecided?
     private let checkNames: [CheckName]
 
-    init(_ data: DataCheck, in course: RunCourse, held expectations: Expectations) {
+    init(_ data: DataCheck, in analysis: RunAnalysis, held expectations: Expectations) {
         let found = data.results.outcome(held: expectations)
-        let discarded = DiscardedData(in: course)
+        let discarded = DiscardedData(in: analysis)
         let excuse = discarded?.doubt(about: found.violations)
         let violations = excuse == nil ? found.violations : []
         let hasSerializableRead = violations.contains { violation in
             violation.kind == .staleRead
                 && violation.witness.suffix(1).contains {
-                    course.history.operationClass(course.history.operations[$0])
+                    analysis.history.operationClass(analysis.history.operations[$0])
                         == .serializableRead
                 }
         }

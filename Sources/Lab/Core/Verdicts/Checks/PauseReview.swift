@@ -9,17 +9,18 @@ struct PauseReview {
     /// The pauses that another fault or a restart interrupted.
     private(set) var remarks: [String] = []
 
-    init(of course: RunCourse) {
-        let history = course.history
+    init(of analysis: RunAnalysis) {
+        let history = analysis.history
         // If the serving member is unknown, the pause's last probe checks its threads instead.
         // A client program may follow the leader, so another member may have answered.
         guard history.hasEtcdAPI else { return }
         // Elsewhere, a member may be resumed on purpose.
-        guard course.timeline.start(of: .setup) != nil else {
+        guard analysis.timeline.start(of: .setup) != nil else {
             return
         }
         let starts = history.events(of: MemberStateEvent.self).filter { $0.event.state == .started }
-        for pause in course.faults where pause.fault.has(.freezes) && pause.outcome == .effective {
+        for pause in analysis.faults where pause.fault.has(.freezes) && pause.outcome == .effective
+        {
             guard let start = pause.effectiveStart, let end = pause.requestedEnd else { continue }
             let during = history.operations[history.operations.countInFront { $0.call <= start }...]
                 .prefix { $0.call < end }
@@ -31,12 +32,12 @@ struct PauseReview {
                     })?.ret
                 else { continue }
                 let sentence =
-                    "\(member) served a request at \(course.clock.moment(time)), during \"\(pause.rowTitle)\"."
+                    "\(member) served a request at \(analysis.clock.moment(time)), during \"\(pause.rowTitle)\"."
                 let isExplained =
                     starts.contains {
                         $0.event.member == member && (start...time).contains($0.time)
                     }
-                    || course.faults.contains {
+                    || analysis.faults.contains {
                         $0.id != pause.id && $0.resolved.contains(member)
                             && $0.requestedStart <= time && $0.end ?? .max >= start
                     }

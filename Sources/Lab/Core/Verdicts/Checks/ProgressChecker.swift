@@ -12,8 +12,8 @@ struct ProgressChecker: Checker {
 
     let name = CheckName.progress
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let history = course.history
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let history = analysis.history
         guard let progress = FinalProgress(of: history) else { return .undecided(Self.earlyEnd) }
         // The lab cannot read the data of an own workload, whose final requests follow these writes.
         let readsBack = !history.hasOwnWorkload
@@ -50,19 +50,19 @@ struct ProgressChecker: Checker {
             let hasNoAnswer =
                 progress.writers.isEmpty && progress.writeError ?? progress.readError == nil
                 && failedRead == nil
-            if course.wasInterrupted || hasNoAnswer { return .undecided(Self.earlyEnd) }
+            if analysis.wasInterrupted || hasNoAnswer { return .undecided(Self.earlyEnd) }
             return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
         }
         // A client that follows the leader also commits the writes for a member that is down.
-        let end = course.timeline.start(of: .final) ?? .min
-        let down = course.timeline.voters(at: end).filter {
-            plan.members.contains($0) && course.timeline.staysDown($0, from: end)
-                && !course.faults.haveDamaged($0, at: end)
+        let end = analysis.timeline.start(of: .final) ?? .min
+        let down = analysis.timeline.voters(at: end).filter {
+            plan.members.contains($0) && analysis.timeline.staysDown($0, from: end)
+                && !analysis.faults.haveDamaged($0, at: end)
         }
         guard down.isEmpty else {
             return .undecided("Writes committed, but \(down.joined(separator: ", ")) stayed down.")
         }
-        let evidence = self.evidence(of: progress, in: course, error: error)
+        let evidence = self.evidence(of: progress, in: analysis, error: error)
         return failedKind ?? .met(evidence + [requests.omission].compactMap(\.self))
     }
 
@@ -95,11 +95,11 @@ struct ProgressChecker: Checker {
 
     private func evidence(
         of progress: FinalProgress,
-        in course: RunCourse,
+        in analysis: RunAnalysis,
         error: String
     ) -> [Evidence] {
-        let history = course.history
-        let apiservers = progress.writers.filter(course.setup.apiservers.contains)
+        let history = analysis.history
+        let apiservers = progress.writers.filter(analysis.setup.apiservers.contains)
         let server = apiservers.isEmpty ? "voter" : "apiserver"
         let writers = apiservers.isEmpty ? progress.writers : apiservers
         let route = history.hasEtcdAPI ? "endpoint" : "client"

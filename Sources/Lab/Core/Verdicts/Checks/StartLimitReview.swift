@@ -10,13 +10,13 @@ struct StartLimitReview {
     /// On the members that a step planned to start again, or to remove.
     private(set) var remarks: [String] = []
 
-    init(of course: RunCourse) {
+    init(of analysis: RunAnalysis) {
         func clause(planned: Bool) -> String? {
-            let own = course.startLimits.filter { $0.isPlanned == planned }
+            let own = analysis.startLimits.filter { $0.isPlanned == planned }
             guard let first = own.first else { return nil }
             let names = Set(own.map(\.member)).sorted()
             return "\(names.joined(separator: ", ")) reached the start limit of"
-                + " \(names.count == 1 ? "its unit" : "their units") at \(course.clock.moment(first.time))"
+                + " \(names.count == 1 ? "its unit" : "their units") at \(analysis.clock.moment(first.time))"
         }
         self.doubt = clause(planned: false).map {
             Undecided(.noRecovery, "\($0), after which only a manual start helps.")

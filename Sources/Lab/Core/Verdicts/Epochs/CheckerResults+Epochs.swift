@@ -13,7 +13,7 @@ extension CheckerResults {
     static func search(
         _ likely: PlacedHistory,
         held expectations: Expectations,
-        effort: Judgement.Effort
+        effort: RunEvaluation.Effort
     ) -> (results: CheckerResults, placed: PlacedHistory) {
         func check(_ placed: PlacedHistory) -> CheckerResults {
             CheckerResults(epochsOf: placed, held: expectations, effort: effort)
@@ -48,7 +48,8 @@ extension CheckerResults {
     }
 
     /// Checks each epoch whose initial state is known, and combines the results.
-    init(epochsOf run: PlacedHistory, held expectations: Expectations, effort: Judgement.Effort) {
+    init(epochsOf run: PlacedHistory, held expectations: Expectations, effort: RunEvaluation.Effort)
+    {
         self.init(sweep: Self.counts(of: run.history))
         self.undecided = run.epochs.doubts.map { Undecided(.restore, $0) }
         for index in run.epochs.all.indices where run.epochs.isKnown(index) {

@@ -26,11 +26,11 @@ package struct RestoreOutcome: Sendable, Hashable {
     package var silentWatchers: [SilentWatcher]
 
     /// The outcomes of the restores whose backups are known.
-    static func all(of run: PlacedHistory, course: RunCourse) -> [RestoreOutcome] {
+    static func all(of run: PlacedHistory, analysis: RunAnalysis) -> [RestoreOutcome] {
         let watchers = ResumedWatchers(of: run)
         return run.epochs.all.enumerated().compactMap { index, epoch in
             guard let origin = epoch.origin, run.epochs.isKnown(index - 1) else { return nil }
-            let request = course.faults.last {
+            let request = analysis.faults.last {
                 $0.isRestore && $0.window(until: .max).contains(epoch.start)
             }
             let writes = run.operations(in: index).map(\.element).filter(run.history.wrote)

@@ -17,16 +17,17 @@ extension ExpectationResult {
 
         package init() {}
 
-        init(of course: RunCourse, held expectations: Expectations, hasLostWrites: Bool) {
+        init(of analysis: RunAnalysis, held expectations: Expectations, hasLostWrites: Bool) {
             self.hasLostWrites = hasLostWrites
-            self.isOfSystem = !course.history.hasEtcdAPI
+            self.isOfSystem = !analysis.history.hasEtcdAPI
             self.allowsStaleReads = expectations.serializableReadsMayBeStale
-            self.hasRestore = !course.timeline.restores.isEmpty
+            self.hasRestore = !analysis.timeline.restores.isEmpty
             self.hasLostQuorum =
-                (course.vacancies + course.furtherServices.flatMap(\.possibleVacancies)).contains {
+                (analysis.vacancies + analysis.furtherServices.flatMap(\.possibleVacancies))
+                .contains {
                     $0.withoutQuorum > 0
                 }
-                || course.writes.outages.contains { $0.withoutQuorum > 0 }
+                || analysis.writes.outages.contains { $0.withoutQuorum > 0 }
         }
     }
 

@@ -27,8 +27,8 @@ struct PagedListChecker: Checker {
     let name = CheckName.pagedLists
     let checks: CheckerResults
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let lists = course.history.apiReads.filter { $0.isPaged && $0.pages.count > 1 }
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let lists = analysis.history.apiReads.filter { $0.isPaged && $0.pages.count > 1 }
         guard !lists.isEmpty else { return .notApplicable("no list had a second page") }
         return self.checks.failure(among: lists)
             ?? .met([
@@ -43,8 +43,8 @@ struct ResourceVersionChecker: Checker {
     let name = CheckName.resourceVersions
     let checks: CheckerResults
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let reads = course.history.apiReads.filter { !$0.isPaged }
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let reads = analysis.history.apiReads.filter { !$0.isPaged }
         guard !reads.isEmpty else { return .notApplicable("none returned data") }
         func count(_ match: APIRead.Match, _ noun: String) -> Evidence {
             Evidence(reads.count { $0.match == match }, noun, plural: noun)
@@ -61,8 +61,8 @@ struct BookmarkChecker: Checker {
     let name = CheckName.bookmarks
     let report: CheckOutcome?
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let count = course.history.watchBatches.count { $0.kind == .progress }
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let count = analysis.history.watchBatches.count { $0.kind == .progress }
         guard let report = self.report, count > 0 else { return .notApplicable("none arrived") }
         if let violation = report.violations.first(where: { $0.kind == .watchBookmarkable }) {
             return .violated(violation)

@@ -16,7 +16,7 @@ struct ElectionLimit: Checker {
     var feature: StoreFeature? { self.limited.feature }
     var expected: ExpectationResult.Limit { .count(self.limit) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         let leader = self.limited.leader
         guard leader.isObserved else {
             return .undecided(
@@ -27,24 +27,24 @@ struct ElectionLimit: Checker {
         let elections = leader.elections
         let won = elections.filter(\.isClosed)
         let losses = won.map { $0.time.lowerBound..<$0.time.lowerBound + 1 }
-        let excusedTimes = course.excusedTimes.filter { !losses.parts(of: $0).isEmpty }
+        let excusedTimes = analysis.excusedTimes.filter { !losses.parts(of: $0).isEmpty }
         let own = won.filter { !excusedTimes.contains(time: $0.time.lowerBound) }
         // Without terms, a leader that is never seen to lose its role may have kept it.
         let proved = own.count { election in
-            let hasTerms = leader.isFirst ? course.history.subject.hasTerms : election.term != nil
+            let hasTerms = leader.isFirst ? analysis.history.subject.hasTerms : election.term != nil
             return hasTerms || election.oldLeader != election.newLeader || election.bounds.least > 0
         }
         let claims = leader.interimClaims
         // Only the first service answers requests.
-        let terms = leader.isFirst ? course.changesOfTerm : 0
-        var reasons = course.circumstances.reasons(during: excusedTimes)
+        let terms = leader.isFirst ? analysis.changesOfTerm : 0
+        var reasons = analysis.circumstances.reasons(during: excusedTimes)
         if claims > 0 || proved < own.count { reasons.append(UnknownReason.possibleLeader.clause) }
         if terms > elections.count {
             reasons.append("the responses have terms whose leaders no poll saw")
         }
         if won.count < elections.count { reasons.append(UnknownReason.endNotSeen.clause) }
         let listed = won.prefix(Self.listedMax).map {
-            "\($0.newLeader ?? "") at \(course.clock.moment($0.time.upperBound))"
+            "\($0.newLeader ?? "") at \(analysis.clock.moment($0.time.upperBound))"
         }
         let more = won.count > listed.count ? ", and others" : ""
         let most = max(terms, elections.count + claims)

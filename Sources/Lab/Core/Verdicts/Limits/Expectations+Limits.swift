@@ -15,16 +15,16 @@ package struct LimitedService: Sendable {
 }
 
 extension Expectations {
-    package func limitedServices(in course: RunCourse) -> [LimitedService] {
-        let hasSeveral = self.services != nil || !course.furtherServices.isEmpty
-        return course.leaders(ofServices: self.services).map {
+    package func limitedServices(in analysis: RunAnalysis) -> [LimitedService] {
+        let hasSeveral = self.services != nil || !analysis.furtherServices.isEmpty
+        return analysis.leaders(ofServices: self.services).map {
             LimitedService(leader: $0, name: hasSeveral ? $0.service : nil)
         }
     }
 
     /// The limits on times and elections, in the order of the reports.
-    func limits(in course: RunCourse) -> [any Checker] {
-        let services = self.limitedServices(in: course)
+    func limits(in analysis: RunAnalysis) -> [any Checker] {
+        let services = self.limitedServices(in: analysis)
         var checkers: [any Checker] = []
         if let limit = self.newLeaderWithin {
             checkers += services.map {

@@ -19,8 +19,8 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
     var name: CheckName { .failedRequests }
     var expected: ExpectationResult.Limit { .share(self) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let total = course.failedRequests.total
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let total = analysis.failedRequests.total
         let evidence = [
             Evidence(
                 total.requests,
@@ -29,13 +29,13 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
             ),
             Evidence(total.failed, "failure"),
         ]
-        let members = course.failedRequests.members.filter {
+        let members = analysis.failedRequests.members.filter {
             $0.value.failed > 0 && !$0.key.isEmpty
         }
         .sorted { $0.key < $1.key }.map { ", \($0.value.text) at \($0.key)" }
         return Figure(
             noun: "The share of failed requests",
-            bounds: self.bounds(of: total, in: course),
+            bounds: self.bounds(of: total, in: analysis),
             observed: .share(total),
             evidence: evidence,
             excess: (
@@ -46,29 +46,30 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
     }
 
     /// The lower bound leaves out the failures that may be the lab's, and the upper one adds untested time.
-    private func bounds(of total: RequestCount, in course: RunCourse) -> Bounds {
+    private func bounds(of total: RequestCount, in analysis: RunAnalysis) -> Bounds {
         func partsPerMillion(_ share: Double) -> Int64 {
             Int64((min(1, max(0, share)) * 1e6 - 1e-6).rounded(.up))
         }
-        let lost = total.requests > 0 ? self.shareOfLostTime(in: course) : 0
+        let lost = total.requests > 0 ? self.shareOfLostTime(in: analysis) : 0
         let excuses =
-            course.excusedRequests.failed > 0
-            ? course.circumstances.reasons(during: course.excusedTimes) : []
+            analysis.excusedRequests.failed > 0
+            ? analysis.circumstances.reasons(during: analysis.excusedTimes) : []
         let bounds = Bounds(
-            least: partsPerMillion(total.share(excusing: course.excusedRequests)),
+            least: partsPerMillion(total.share(excusing: analysis.excusedRequests)),
             most: partsPerMillion(total.share + lost),
             reasons: (lost > 0 ? ["the load ended before a step did"] : []) + excuses
         )
-        if course.isUnfinished { return bounds.lowered(because: .unfinishedLoad) }
+        if analysis.isUnfinished { return bounds.lowered(because: .unfinishedLoad) }
         return total.isUnknown ? bounds.lowered(because: .lateLab) : bounds
     }
 
     /// The time of steps after the end of the load, as a share of the load.
-    private func shareOfLostTime(in course: RunCourse) -> Double {
-        let shortened = ShortenedStep.all(in: course)
-        guard !shortened.isEmpty, let end = course.history.events(of: LoadEndEvent.self).last?.time
+    private func shareOfLostTime(in analysis: RunAnalysis) -> Double {
+        let shortened = ShortenedStep.all(in: analysis)
+        guard !shortened.isEmpty,
+            let end = analysis.history.events(of: LoadEndEvent.self).last?.time
         else { return 0 }
-        let load = end - (course.timeline.start(of: .load) ?? 0)
+        let load = end - (analysis.timeline.start(of: .load) ?? 0)
         return shortened.map { Double($0.lostTime) }.reduce(0, +) / Double(max(1, load))
     }
 }

@@ -8,16 +8,16 @@ struct OverlapLimit: Checker {
 
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         let evidence = [
             Evidence(
-                course.claims.all.count,
+                analysis.claims.all.count,
                 "claim",
                 ifNone: "No member was seen to claim the leader's role."
             )
         ]
-        let all = course.claims.overlapBounds.map {
-            (overlap: $0, bounds: self.bounds(of: $0, course))
+        let all = analysis.claims.overlapBounds.map {
+            (overlap: $0, bounds: self.bounds(of: $0, analysis))
         }
         guard let surest = all.max(by: { $0.bounds.least < $1.bounds.least })?.overlap,
             let widest = all.max(by: { $0.overlap.most < $1.overlap.most })?.overlap
@@ -29,20 +29,20 @@ struct OverlapLimit: Checker {
             evidence: evidence,
             excess: (
                 "Two members claimed to lead for longer than the limit.",
-                surest.proved?.sentence(on: course.clock) ?? ""
+                surest.proved?.sentence(on: analysis.clock) ?? ""
             ),
             widest:
-                "\(members) may both have claimed to lead from \(course.clock.moment(widest.time.lowerBound))."
+                "\(members) may both have claimed to lead from \(analysis.clock.moment(widest.time.lowerBound))."
         ).result(under: self.expected)
     }
 
     /// The proved part counts only as far as the lab did not disturb the members.
-    private func bounds(of overlap: OverlapBounds, _ course: RunCourse) -> Bounds {
+    private func bounds(of overlap: OverlapBounds, _ analysis: RunAnalysis) -> Bounds {
         let polls =
             overlap.isWidenedByFailedPoll
             ? "polls of a role failed" : "the polls are too far apart to tell"
         let start = overlap.proved?.time.lowerBound ?? 0
-        let proved = course.circumstances.timeline(
+        let proved = analysis.circumstances.timeline(
             of: start..<start + overlap.least,
             needsQuorum: false
         ).bounds

@@ -116,8 +116,8 @@ struct PercentileChecker: Checker {
     var feature: StoreFeature? { self.limited?.feature }
     var expected: ExpectationResult.Limit { self.limit.expected }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let samples = TimeSamples(of: course, leader: self.limited?.leader)
-        return self.limit.check(samples, isUnfinished: course.isUnfinished)
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let samples = TimeSamples(of: analysis, leader: self.limited?.leader)
+        return self.limit.check(samples, isUnfinished: analysis.isUnfinished)
     }
 }

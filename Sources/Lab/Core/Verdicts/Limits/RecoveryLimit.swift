@@ -10,22 +10,22 @@ struct RecoveryLimit: Checker {
 
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        guard !course.recoveries.isEmpty else {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        guard !analysis.recoveries.isEmpty else {
             return .notApplicable("no step ended during the load")
         }
-        let resolution = course.writes.timeResolution.limited(by: [self.limit])
+        let resolution = analysis.writes.timeResolution.limited(by: [self.limit])
         return Figure(
-            longestOf: course.recoveries,
+            longestOf: analysis.recoveries,
             noun: "The longest recovery",
             resolution: resolution,
-            evidence: [Evidence(course.recoveries.count, "recovery", plural: "recoveries")],
+            evidence: [Evidence(analysis.recoveries.count, "recovery", plural: "recoveries")],
             excess: { _ in "A recovery exceeded its time limit." },
             detail: { recovery in
-                let step = recovery.fault.map { " from \(course.faults[$0].title)" } ?? ""
+                let step = recovery.fault.map { " from \(analysis.faults[$0].title)" } ?? ""
                 let length = resolution.duration(of: recovery.wholeBounds)
                 return
-                    "The recovery\(step) began at \(course.clock.moment(recovery.time.lowerBound)), and "
+                    "The recovery\(step) began at \(analysis.clock.moment(recovery.time.lowerBound)), and "
                     + (recovery.isClosed ? "took \(length)." : "was not seen to end.")
             }
         ).result(under: self.expected)

@@ -17,19 +17,19 @@ struct ShortenedStep {
             : "The end of the load shortened the late fault \(self.record.title) by \(time)"
     }
 
-    static func all(in course: RunCourse) -> [ShortenedStep] {
-        let faults = FaultDelayEvent.shortenedFaults(in: course.history, faults: course.faults)
+    static func all(in analysis: RunAnalysis) -> [ShortenedStep] {
+        let faults = FaultDelayEvent.shortenedFaults(in: analysis.history, faults: analysis.faults)
         return faults.map { Self(record: $0.fault, lostTime: $0.lostTime) }
-            + Self.operations(in: course)
+            + Self.operations(in: analysis)
     }
 
-    private static func operations(in course: RunCourse) -> [ShortenedStep] {
-        guard course.failedRequests.total.requests > 0,
-            let loadEnd = course.history.events(of: LoadEndEvent.self).last?.time
+    private static func operations(in analysis: RunAnalysis) -> [ShortenedStep] {
+        guard analysis.failedRequests.total.requests > 0,
+            let loadEnd = analysis.history.events(of: LoadEndEvent.self).last?.time
         else { return [] }
         // The repairs of the recovery phase never have a load.
-        let recovery = course.timeline.start(of: .recovery) ?? .max
-        return course.faults.compactMap { record in
+        let recovery = analysis.timeline.start(of: .recovery) ?? .max
+        return analysis.faults.compactMap { record in
             guard record.isOperation, record.requestedStart < recovery, let end = record.end
             else { return nil }
             let lostTime = end - max(loadEnd, record.requestedStart)

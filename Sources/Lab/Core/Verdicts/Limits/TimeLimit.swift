@@ -21,26 +21,26 @@ package struct TimeLimit: Checker {
     var feature: StoreFeature? { self.limited?.feature }
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
-    package func check(_ course: RunCourse) -> ExpectationResult {
-        if self.measure == .newLeaderWithin, course.availability != nil {
+    package func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        if self.measure == .newLeaderWithin, analysis.availability != nil {
             return .notApplicable("the faults are unknown")
         }
-        let leader = self.limited?.leader ?? course.firstService
-        let samples = TimeSamples(of: course, leader: leader)
+        let leader = self.limited?.leader ?? analysis.firstService
+        let samples = TimeSamples(of: analysis, leader: leader)
         return samples.result(of: self.measure, under: self.limit) { _, evidence, resolution in
             switch self.measure {
-            case .newLeaderWithin: self.longestVacancy(of: leader, course, evidence, resolution)
-            case .writeOutage: self.longestOutage(in: course, evidence, resolution)
+            case .newLeaderWithin: self.longestVacancy(of: leader, analysis, evidence, resolution)
+            case .writeOutage: self.longestOutage(in: analysis, evidence, resolution)
             }
         }
     }
 
     private func longestOutage(
-        in course: RunCourse,
+        in analysis: RunAnalysis,
         _ evidence: [Evidence],
         _ resolution: TimeResolution
     ) -> Figure {
-        let gaps = course.writes.outages + course.writes.ordinaryGaps
+        let gaps = analysis.writes.outages + analysis.writes.ordinaryGaps
         var figure = Figure(
             longestOf: gaps,
             noun: "The longest write outage",
@@ -48,11 +48,11 @@ package struct TimeLimit: Checker {
             evidence: evidence,
             excess: { _ in "A write outage exceeded its time limit." },
             detail: {
-                self.detail(of: $0, noun: "outage", course, resolution)
-                    + course.otherSteps(during: $0)
+                self.detail(of: $0, noun: "outage", analysis, resolution)
+                    + analysis.otherSteps(during: $0)
             }
         )
-        if gaps.isEmpty { figure.observed = .below(course.writes.resolution ?? 0) }
+        if gaps.isEmpty { figure.observed = .below(analysis.writes.resolution ?? 0) }
         if let widest = gaps.widest, widest.withoutQuorum > 0 {
             figure.note =
                 "Clients saw a gap of \(resolution.text(of: widest.wholeBounds)), including"
@@ -63,7 +63,7 @@ package struct TimeLimit: Checker {
 
     private func longestVacancy(
         of leader: ServiceLeader,
-        _ course: RunCourse,
+        _ analysis: RunAnalysis,
         _ evidence: [Evidence],
         _ resolution: TimeResolution
     ) -> Figure {
@@ -83,7 +83,7 @@ package struct TimeLimit: Checker {
             },
             detail: {
                 let noun = $0.isSameTerm ? "time without a leader" : "election"
-                return self.detail(of: $0, noun: noun, course, resolution)
+                return self.detail(of: $0, noun: noun, analysis, resolution)
             }
         )
         if vacancies.contains(where: { !$0.isClosed && !$0.isOver }) { figure.observed = .never }
@@ -93,7 +93,7 @@ package struct TimeLimit: Checker {
     private func detail(
         of event: some Interruption,
         noun: String,
-        _ course: RunCourse,
+        _ analysis: RunAnalysis,
         _ resolution: TimeResolution
     ) -> String {
         let parts = [
@@ -101,8 +101,8 @@ package struct TimeLimit: Checker {
             (event.unknown.length, "is unknown"),
         ].filter { length, _ in length > 0 }
             .map { length, words in ", of which \(resolution.text(of: length)) \(words)" }
-        let step = event.fault.map { "It is in the row of \(course.faults[$0].title)." }
-        return "The \(noun) at \(course.clock.moment(event.time.lowerBound)) lasted"
+        let step = event.fault.map { "It is in the row of \(analysis.faults[$0].title)." }
+        return "The \(noun) at \(analysis.clock.moment(event.time.lowerBound)) lasted"
             + " \(resolution.duration(of: event.wholeBounds))\(parts.joined())."
             + " The limit is \(SpanText.print(self.limit))."
             + " \(step ?? "No step on the cluster was active or recovering at its start.")"
@@ -133,7 +133,7 @@ extension Figure {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// A sentence, with a space before it, that names the other steps during an outage; empty without any.
     package func otherSteps(during outage: Outage) -> String {
         guard let last = outage.otherFaults.last else { return "" }

@@ -30,14 +30,14 @@ package struct TimeSample: Sendable {
         self.hiddenElections = min(max(0, interimClaims), Self.hiddenElectionsMax)
     }
 
-    init(of outage: Outage, in course: RunCourse) {
-        self.init(bounds: outage.bounds, harnessDelay: course.harnessDelay(in: outage.time))
+    init(of outage: Outage, in analysis: RunAnalysis) {
+        self.init(bounds: outage.bounds, harnessDelay: analysis.harnessDelay(in: outage.time))
     }
 
-    init(of election: Election, in course: RunCourse) {
+    init(of election: Election, in analysis: RunAnalysis) {
         self.init(
             bounds: election.bounds,
-            harnessDelay: course.harnessDelay(in: election.time),
+            harnessDelay: analysis.harnessDelay(in: election.time),
             isCutShort: election.isCutShort,
             interimClaims: election.interimClaims
         )

@@ -45,14 +45,14 @@ package struct TimeSamples: Sendable, Codable {
     }
 
     /// The elections are those of the first service, unless the leader of another is given.
-    package init(of course: RunCourse, leader: ServiceLeader? = nil) {
-        let leader = leader ?? course.firstService
+    package init(of analysis: RunAnalysis, leader: ServiceLeader? = nil) {
+        let leader = leader ?? analysis.firstService
         self.init(
-            elections: leader.possibleVacancies.map { TimeSample(of: $0, in: course) },
-            writeOutages: course.writes.outages.map { TimeSample(of: $0, in: course) },
-            writes: course.workloadWrites,
+            elections: leader.possibleVacancies.map { TimeSample(of: $0, in: analysis) },
+            writeOutages: analysis.writes.outages.map { TimeSample(of: $0, in: analysis) },
+            writes: analysis.workloadWrites,
             hasObservedLeader: leader.isObserved,
-            writeResolution: course.writes.resolution,
+            writeResolution: analysis.writes.resolution,
             electionResolution: leader.resolution
         )
     }

@@ -25,14 +25,14 @@ struct AppendModel: ValueModel {
     }
 
     func check(
-        _ course: RunCourse,
+        _ analysis: RunAnalysis,
         held expectations: Expectations,
-        effort _: Judgement.Effort
+        effort _: RunEvaluation.Effort
     ) -> DataCheck {
-        let history = course.history
+        let history = analysis.history
         let level = expectations.isolation ?? .strict
         // An experiment cannot schedule a restore, but a user can start one during the run.
-        guard course.epochs.all.count <= 1 else {
+        guard analysis.epochs.all.count <= 1 else {
             let doubt = Undecided(.restore, "Transactions cannot be checked across a restore.")
             return DataCheck(
                 results: CheckerResults(order: .unknown(doubt), of: history),
@@ -42,7 +42,7 @@ struct AppendModel: ValueModel {
         }
         // Another tool's history marks no read as final.
         let isImported = history.imported != nil
-        let losses = isImported ? nil : RunLosses(of: course)
+        let losses = isImported ? nil : RunLosses(of: analysis)
         let check = IsolationCheck(of: history, final: losses?.final)
         let outcome = check.outcome(at: level)
         var results = CheckerResults(order: outcome.verdict, finalElements: losses, of: history)

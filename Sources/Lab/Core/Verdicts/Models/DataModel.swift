@@ -27,9 +27,9 @@ package protocol DataModel: Sendable {
     func unsettledKeys(in history: History) -> [Symbol]
 
     func check(
-        _ course: RunCourse,
+        _ analysis: RunAnalysis,
         held expectations: Expectations,
-        effort: Judgement.Effort
+        effort: RunEvaluation.Effort
     ) -> DataCheck
 }
 

@@ -29,13 +29,13 @@ struct EtcdModel: DataModel {
     func unsettledKeys(in _: History) -> [Symbol] { [] }
 
     func check(
-        _ course: RunCourse,
+        _ analysis: RunAnalysis,
         held expectations: Expectations,
-        effort: Judgement.Effort
+        effort: RunEvaluation.Effort
     ) -> DataCheck {
         var check: DataCheck
-        if course.epochs.all.count > 1 {
-            let likely = PlacedHistory(course.history, course.epochs)
+        if analysis.epochs.all.count > 1 {
+            let likely = PlacedHistory(analysis.history, analysis.epochs)
             let (results, placed) = CheckerResults.search(
                 likely,
                 held: expectations,
@@ -43,19 +43,19 @@ struct EtcdModel: DataModel {
             )
             check = DataCheck(
                 results: results,
-                restores: RestoreOutcome.all(of: placed, course: course)
+                restores: RestoreOutcome.all(of: placed, analysis: analysis)
             )
         } else {
-            let leases = LeaseOptions(expectations, of: course.history)
+            let leases = LeaseOptions(expectations, of: analysis.history)
             let results = CheckerResults(
-                of: course.history,
+                of: analysis.history,
                 held: expectations,
                 leases: leases,
                 effort: effort
             )
             check = DataCheck(results: results)
         }
-        if expectations.apiReads { check.results.addAPIRules(for: course.history) }
+        if expectations.apiReads { check.results.addAPIRules(for: analysis.history) }
         if check.results.outcomes[.lock] != nil { check.name = .lock }
         return check
     }

@@ -15,8 +15,12 @@ struct RegisterModel: ValueModel {
         PlainRegisterWorkload(options, clients: clients, seed: seed)
     }
 
-    func check(_ course: RunCourse, held _: Expectations, effort _: Judgement.Effort) -> DataCheck {
-        let history = course.history
+    func check(
+        _ analysis: RunAnalysis,
+        held _: Expectations,
+        effort _: RunEvaluation.Effort
+    ) -> DataCheck {
+        let history = analysis.history
         let registers = RegisterCheck(of: history)
         var check = DataCheck(results: CheckerResults(order: registers.verdict, of: history))
         check.results.furtherViolations = registers.furtherViolations

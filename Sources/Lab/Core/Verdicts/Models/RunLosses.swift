@@ -11,14 +11,14 @@ struct RunLosses: LostElements {
     private(set) var loss: Violation?
     private(set) var doubt: Undecided?
 
-    init(of course: RunCourse) {
-        let history = course.history
-        self.final = FinalElements(of: history, leader: course.finalLeader)
+    init(of analysis: RunAnalysis) {
+        let history = analysis.history
+        self.final = FinalElements(of: history, leader: analysis.finalLeader)
         (self.lost, self.loss, self.doubt) = (self.final.lost, self.final.loss, self.final.doubt)
         for (end, event) in history.events(of: InterimReadEvent.self) {
             let reads = FinalElements(
                 of: history,
-                leader: course.intactLeader(from: event.lastRound, to: end),
+                leader: analysis.intactLeader(from: event.lastRound, to: end),
                 interim: .init(step: event.step, start: event.start, time: event.lastRound...end)
             )
             self.lost = Set(self.lost + reads.lost).sorted()
@@ -33,7 +33,7 @@ struct RunLosses: LostElements {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// The member that led during all final reads; nil if that is unknown.
     ///
     /// A cluster with two claimants has not recovered.

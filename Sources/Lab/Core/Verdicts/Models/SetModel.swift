@@ -11,22 +11,22 @@ struct SetModel: ValueModel {
     let keepsEveryWrite = true
 
     func check(
-        _ course: RunCourse,
+        _ analysis: RunAnalysis,
         held expectations: Expectations,
-        effort _: Judgement.Effort
+        effort _: RunEvaluation.Effort
     ) -> DataCheck {
         // Another tool's history marks no read as final.
-        let census = course.history.imported == nil ? nil : ElementCensus(of: course.history)
+        let census = analysis.history.imported == nil ? nil : ElementCensus(of: analysis.history)
         let final: any LostElements =
-            census ?? RunLosses(of: course)
-        let sets = SetCheck(of: course.history, lost: Set(final.lost))
+            census ?? RunLosses(of: analysis)
+        let sets = SetCheck(of: analysis.history, lost: Set(final.lost))
         let allowsDuplicates = expectations.allowDuplicates ?? !expectations.linearizable
         let violations = sets.violations(
             allowingStaleReads: false,
             allowingDuplicates: allowsDuplicates
         )
         let verdict = CheckOutcome(violations: violations).verdict
-        var results = CheckerResults(order: verdict, finalElements: final, of: course.history)
+        var results = CheckerResults(order: verdict, finalElements: final, of: analysis.history)
         results.furtherViolations = Array(violations.dropFirst())
         results.violationsDespiteStaleReads = sets.violations(
             allowingStaleReads: true,

@@ -17,8 +17,8 @@ struct FinalAnswers {
     /// Set if a request may have changed the data although its answer did not arrive.
     private(set) var lost: Undecided?
 
-    init(of course: RunCourse) {
-        let history = course.history
+    init(of analysis: RunAnalysis) {
+        let history = analysis.history
         let all = history.operations.filter { history.labLabel(of: $0) == History.finalLabel }
         var requests: [OwnRequest] = []
         var attemptsOf: [OwnRequest: [Operation]] = [:]
@@ -27,8 +27,8 @@ struct FinalAnswers {
             if attemptsOf[request] == nil { requests.append(request) }
             attemptsOf[request, default: []].append(attempt)
         }
-        let readers = Self.dueMembers(for: .read, in: course)
-        let writers = Self.dueMembers(for: .write, in: course)
+        let readers = Self.dueMembers(for: .read, in: analysis)
+        let writers = Self.dueMembers(for: .write, in: analysis)
         for request in requests {
             let attempts = attemptsOf[request, default: []]
             let due = request.isReadOnly ? readers : writers
@@ -81,11 +81,12 @@ struct FinalAnswers {
     }
 
     /// The members that must answer, in the order in which the lab asks them.
-    private static func dueMembers(for wanted: OperationClass, in course: RunCourse) -> [String] {
-        let due = course.history.membersDueToAnswer(wanted)
-        let start = course.timeline.start(of: .final) ?? .max
-        return course.timeline.voters(at: start).filter {
-            due.contains($0) && !course.faults.haveDamaged($0, at: .max)
+    private static func dueMembers(for wanted: OperationClass, in analysis: RunAnalysis) -> [String]
+    {
+        let due = analysis.history.membersDueToAnswer(wanted)
+        let start = analysis.timeline.start(of: .final) ?? .max
+        return analysis.timeline.voters(at: start).filter {
+            due.contains($0) && !analysis.faults.haveDamaged($0, at: .max)
         }
     }
 

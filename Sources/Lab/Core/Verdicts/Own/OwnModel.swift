@@ -13,10 +13,14 @@ struct OwnModel: ValueModel {
     let readVerb = Verb.read
     let keepsEveryWrite = false
 
-    func check(_ course: RunCourse, held _: Expectations, effort _: Judgement.Effort) -> DataCheck {
-        let history = course.history
+    func check(
+        _ analysis: RunAnalysis,
+        held _: Expectations,
+        effort _: RunEvaluation.Effort
+    ) -> DataCheck {
+        let history = analysis.history
         let properties = history.events(of: PropertyEvent.self).map(\.event)
-        let finals = FinalAnswers(of: course)
+        let finals = FinalAnswers(of: analysis)
         let claims = properties.filter { $0.finding == .violated }
         var outcome = CheckOutcome()
         var results: [ExpectationResult] = []

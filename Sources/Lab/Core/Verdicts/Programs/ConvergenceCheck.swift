@@ -103,7 +103,7 @@ package struct ConvergenceCheck: Checker {
 
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
         if self.excess == nil, let line = self.doubtfulLine {
             return .undecided(line.complaint, evidence: self.evidence)
         }
@@ -111,7 +111,7 @@ package struct ConvergenceCheck: Checker {
             return .notApplicable("no instance printed \"tern: value\" or \"tern: registered\"")
         }
         guard let (lag, calm) = self.excess else {
-            if let doubt = self.earlyExit(in: course) {
+            if let doubt = self.earlyExit(in: analysis) {
                 return .undecided(doubt, evidence: self.evidence)
             }
             guard self.evidence.contains(where: { $0.count > 0 || $0.ifNone != nil }) else {
@@ -119,12 +119,12 @@ package struct ConvergenceCheck: Checker {
             }
             return .met(self.evidence, observed: self.observed(Bounds(exactly: self.longest ?? 0)))
         }
-        let (subject, clock) = (lag.subject, course.clock)
+        let (subject, clock) = (lag.subject, analysis.clock)
         let state =
             subject.isRegistration
             ? "The key was missing from \(clock.moment(lag.time.lowerBound))."
             : "The key \(lag.stored.isEmpty ? "had changed" : "had the value \"\(lag.stored)\"") from \(clock.moment(lag.time.lowerBound)), but \(subject.instance) still reported \(lag.reported.isEmpty ? "none" : "\"\(lag.reported.prefix(80))\"")."
-        let cause = self.origin(of: lag, in: course)
+        let cause = self.origin(of: lag, in: analysis)
         let length = Int64(calm.count)
         return .violated(
             subject.isRegistration
@@ -142,9 +142,11 @@ package struct ConvergenceCheck: Checker {
     }
 
     /// A sentence about an instance that exited before it could show its recovery from the last fault.
-    private func earlyExit(in course: RunCourse) -> String? {
-        guard let heal = course.faults.map({ $0.end ?? course.duration }).max() else { return nil }
-        let loadEnd = course.history.events(of: LoadEndEvent.self).last?.time ?? .max
+    private func earlyExit(in analysis: RunAnalysis) -> String? {
+        guard let heal = analysis.faults.map({ $0.end ?? analysis.duration }).max() else {
+            return nil
+        }
+        let loadEnd = analysis.history.events(of: LoadEndEvent.self).last?.time ?? .max
         let recoveries = self.lags.filter(\.hasConverged).filter {
             // A value from before the heal may have been on its way already.
             heal < ($0.subject.isRegistration ? $0.time.upperBound : $0.time.lowerBound)
@@ -159,15 +161,15 @@ package struct ConvergenceCheck: Checker {
             return isBehind || (exit.time < loadEnd && lacksEvidence)
         }
         return exit.map {
-            "\($0.instance) exited at \(course.clock.moment($0.time)), before it was seen to recover from the last fault."
+            "\($0.instance) exited at \(analysis.clock.moment($0.time)), before it was seen to recover from the last fault."
         }
     }
 
     /// A sentence, after a space, about the fault at which an instance fell behind; empty if there is none.
-    private func origin(of lag: ProgramKeyState.Lag, in course: RunCourse) -> String {
+    private func origin(of lag: ProgramKeyState.Lag, in analysis: RunAnalysis) -> String {
         let instance = lag.subject.instance
         let start =
-            course.program.events.last {
+            analysis.program.events.last {
                 $0.instance == instance && $0.kind == .started && $0.time <= lag.time.lowerBound
             }?.time ?? .min
         // A failed read or a restore ends one lag and begins the next, although the instance stays behind.
@@ -175,10 +177,10 @@ package struct ConvergenceCheck: Checker {
             $0.subject == lag.subject && (start..<lag.time.lowerBound).contains($0.time.lowerBound)
         }
         let since = (earlier.reversed().prefix { !$0.hasConverged }.last ?? lag).time.lowerBound
-        let behind = " \(instance) fell behind at \(course.clock.moment(since))"
+        let behind = " \(instance) fell behind at \(analysis.clock.moment(since))"
         // The missed change may be the last one before a fault, or the first one after it.
         let margin: Int64 = 500_000_000
-        let begun = course.faults.filter { $0.requestedStart <= since + margin }
+        let begun = analysis.faults.filter { $0.requestedStart <= since + margin }
         let active = begun.filter { since - margin <= $0.window(until: .max).upperBound }
         if !active.isEmpty {
             return "\(behind), at the time of \(active.map(\.title).joined(separator: " and "))."

@@ -118,7 +118,7 @@ package struct ExclusivityCheck: Checker, Sendable {
         self.outcome.named(self.name, expected: self.expected)
     }
 
-    func check(_: RunCourse) -> ExpectationResult { self.outcome }
+    func check(_: RunAnalysis) -> ExpectationResult { self.outcome }
 
     private var outcome: ExpectationResult {
         let evidence = [
@@ -292,7 +292,7 @@ package struct ExclusivityCheck: Checker, Sendable {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     package var exclusivity: ExclusivityCheck {
         ExclusivityCheck(
             self.program.events,

@@ -12,21 +12,21 @@ struct ExitChecker: Checker {
 
     var expected: ExpectationResult.Limit { .exitStatus(self.status) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let events = course.program.events
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let events = analysis.program.events
         let ends = events.filter(\.endsProcess)
         let evidence = [
-            Evidence(course.program.instances.count, "instance"), Evidence(ends.count, "exit"),
+            Evidence(analysis.program.instances.count, "instance"), Evidence(ends.count, "exit"),
         ]
         if let failure = events.first(where: {
-            $0.violates(exitStatus: self.status) || self.isUnexplainedRestart($0, course.faults)
+            $0.violates(exitStatus: self.status) || self.isUnexplainedRestart($0, analysis.faults)
         }) {
             return .violated(
                 failure.kind == .overdue
                     ? "\(failure.instance) did not exit within \(failure.text) after the cluster's recovery."
-                    : "\(failure.instance) ended with \(failure.text) at \(course.clock.moment(failure.time))"
+                    : "\(failure.instance) ended with \(failure.text) at \(analysis.clock.moment(failure.time))"
                         + (failure.kind == .stopped ? ", after the lab's SIGTERM." : "."),
-                witness: self.advice(on: failure, in: course) + self.log(of: failure),
+                witness: self.advice(on: failure, in: analysis) + self.log(of: failure),
                 observed: failure.number.map { .exitStatus(Int($0)) } ?? .remark("no exit"),
                 evidence: evidence
             ).statingFigure()
@@ -39,7 +39,7 @@ struct ExitChecker: Checker {
                 evidence: evidence
             )
         }
-        if let doubt = self.unfinishedTest(in: course.program) ?? self.earlyEnd(in: course) {
+        if let doubt = self.unfinishedTest(in: analysis.program) ?? self.earlyEnd(in: analysis) {
             return .undecided(doubt, observed: .unknown, evidence: evidence)
         }
         let restarts = ends.count { $0.kind == .restarting }
@@ -50,23 +50,24 @@ struct ExitChecker: Checker {
                 note: "With a restart policy, an exit during or soon after a fault is no violation."
             )
         }
-        let finished = course.program.lastEnds.filter { $0.kind == .exited }
+        let finished = analysis.program.lastEnds.filter { $0.kind == .exited }
         guard let last = finished.min(by: { $0.time < $1.time }) else {
             return .met(evidence, observed: .remark("no failure until the lab stopped it"))
         }
-        let isEarly = course.faults.contains { last.time < $0.start }
+        let isEarly = analysis.faults.contains { last.time < $0.start }
         return .met(
             evidence,
             observed: .exitStatus(self.status),
             note: isEarly
-                ? "\(course.program.instances.count == 1 ? "The program" : last.instance) exited at \(course.clock.moment(last.time)), before the last fault."
+                ? "\(analysis.program.instances.count == 1 ? "The program" : last.instance) exited at \(analysis.clock.moment(last.time)), before the last fault."
                 : ""
         )
     }
 
     /// A sentence, with a space after it, on how to declare an exit that may be intended; empty for others.
-    private func advice(on exit: ProgramEvent, in course: RunCourse) -> String {
-        guard let status = exit.number, exit.kind != .restarting, course.program.holders.isObserved
+    private func advice(on exit: ProgramEvent, in analysis: RunAnalysis) -> String {
+        guard let status = exit.number, exit.kind != .restarting,
+            analysis.program.holders.isObserved
         else { return "" }
         return exit.kind == .stopped
             ? "If that is intended, add \"exitStatus: \(status)\" to the expectations. "
@@ -81,19 +82,19 @@ struct ExitChecker: Checker {
     }
 
     /// A sentence if the lab has stopped a program of which it knows nothing else.
-    private func unfinishedTest(in program: ProgramCourse) -> String? {
+    private func unfinishedTest(in program: ProgramTimeline) -> String? {
         let reporting = program.events.lazy.filter {
             [.act, .value, .registered].contains($0.kind)
         }
         let elected = program.holders.election?.states.compactMap(\.event.instance) ?? []
         let known = Set(
-            Set(reporting.map(\.instance) + elected + self.services).map(ProgramCourse.program)
+            Set(reporting.map(\.instance) + elected + self.services).map(ProgramTimeline.program)
         )
         // The check of the election says why it has no holder.
         guard program.holders.election == nil || !elected.isEmpty else { return nil }
         let stopped = program.lastEnds.first {
             [.stopped, .killed].contains($0.kind)
-                && !known.contains(ProgramCourse.program(of: $0.instance))
+                && !known.contains(ProgramTimeline.program(of: $0.instance))
         }
         return stopped.map {
             "The lab had to stop \($0.instance), which may be a test suite with a failed test."
@@ -102,11 +103,12 @@ struct ExitChecker: Checker {
     }
 
     /// A sentence if no program has met a fault.
-    private func earlyEnd(in course: RunCourse) -> String? {
-        guard let first = course.faults.first, let last = course.program.lastEnds.map(\.time).max(),
+    private func earlyEnd(in analysis: RunAnalysis) -> String? {
+        guard let first = analysis.faults.first,
+            let last = analysis.program.lastEnds.map(\.time).max(),
             last < first.requestedStart
         else { return nil }
-        return "Your program ended at \(course.clock.moment(last)), before the first fault."
+        return "Your program ended at \(analysis.clock.moment(last)), before the first fault."
             + " Let it run for longer, or start the faults earlier."
     }
 

@@ -11,9 +11,9 @@ struct TakeoverChecker: Checker {
     /// The user's limit in nanoseconds, which may allow more time than the lab would wait.
     let limit: Int64?
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let (program, holders) = (course.program, course.program.holders)
-        if let doubt = self.unknownHolder(in: course) { return .undecided(doubt) }
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let (program, holders) = (analysis.program, analysis.program.holders)
+        if let doubt = self.unknownHolder(in: analysis) { return .undecided(doubt) }
         let patience = max(holders.patience, self.limit ?? 0)
         let failure = program.takeovers.first { $0.bounds.most ?? .max > patience }
         if let takeover = failure?.takeover {
@@ -29,19 +29,19 @@ struct TakeoverChecker: Checker {
                 ? "" : " in the \(SpanText.rounded(takeover.waited))"
             return self.noRecovery(
                 "No instance took over\(time) after \(takeover.fault.title).",
-                course.obstacle(to: takeover)
+                analysis.obstacle(to: takeover)
             )
         }
         if holders.lacksFinalHolder {
             return self.noRecovery(
                 "Your program had no working holder after the last fault.",
-                course.obstacle(inElectionAt: course.duration)
+                analysis.obstacle(inElectionAt: analysis.duration)
             )
         }
         if holders.lacksFinalAction {
             return self.noRecovery("Your program did not act after the last fault.", nil)
         }
-        let missed = course.faults.first {
+        let missed = analysis.faults.first {
             $0.fault.targets == [.holder] && $0.fault.disablesInstances
         }
         if let missed, !holders.takeovers.contains(where: { $0.fault.fault.targets == [.holder] }) {
@@ -59,11 +59,11 @@ struct TakeoverChecker: Checker {
     }
 
     /// A sentence if the election never had a known holder, or had an unknown one at a fault on an instance.
-    private func unknownHolder(in course: RunCourse) -> String? {
-        guard let election = course.program.holders.election else { return nil }
-        let isUnknownAtFault = course.faults.contains { fault in
+    private func unknownHolder(in analysis: RunAnalysis) -> String? {
+        guard let election = analysis.program.holders.election else { return nil }
+        let isUnknownAtFault = analysis.faults.contains { fault in
             let event = election.state(at: fault.requestedStart)?.event
-            return fault.touches(course.program.instances) && event?.state == .held
+            return fault.touches(analysis.program.instances) && event?.state == .held
                 && event?.instance == nil
         }
         let clause = election.doubt ?? (isUnknownAtFault ? election.unknownHolder : nil)
@@ -90,7 +90,7 @@ extension ObservedElection {
     }
 }
 
-extension ProgramCourse {
+extension ProgramTimeline {
     /// What the checks of takeovers have examined.
     var holderEvidence: [Evidence] {
         let elected = self.holders.election?.tenures.map(\.instance) ?? []
@@ -109,7 +109,7 @@ extension ProgramCourse {
     }
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// A sentence on what the lab saw during a takeover that was too long; nil if it saw nothing.
     func obstacle(to takeover: Takeover) -> String? {
         let end = takeover.time.upperBound

@@ -10,8 +10,8 @@ struct TakeoverLimit: Checker {
 
     var expected: ExpectationResult.Limit { .time(self.limit) }
 
-    func check(_ course: RunCourse) -> ExpectationResult {
-        let program = course.program
+    func check(_ analysis: RunAnalysis) -> ExpectationResult {
+        let program = analysis.program
         guard program.holders.isObserved else {
             return .undecided(
                 "A takeover can be timed only with --election KEY, or with the lines \"tern: claim\" and \"tern: act\"."
@@ -20,26 +20,26 @@ struct TakeoverLimit: Checker {
         guard let widest = program.longestTakeover(),
             let surest = program.takeovers.max(by: { $0.bounds.least < $1.bounds.least })
         else { return .met(program.holderEvidence, observed: .nothing) }
-        let cause = course.obstacle(to: surest.takeover).map { " \($0)" } ?? ""
+        let cause = analysis.obstacle(to: surest.takeover).map { " \($0)" } ?? ""
         let wasTaken = ![nil, surest.takeover.holder].contains(surest.takeover.successor)
         return Figure(
             noun: "The longest takeover",
             bounds: program.takeovers.map(\.bounds).maximum,
-            resolution: ProgramCourse.resolution,
+            resolution: ProgramTimeline.resolution,
             evidence: program.holderEvidence,
             excess: (
                 wasTaken
                     ? "A takeover exceeded its time limit."
                     : "No other instance took over within \(SpanText.print(self.limit)).\(cause)",
-                self.detail(of: surest, on: course.clock)
+                self.detail(of: surest, on: analysis.clock)
             ),
-            widest: self.detail(of: widest, on: course.clock)
+            widest: self.detail(of: widest, on: analysis.clock)
         ).result(under: self.expected)
     }
 
-    private func detail(of timed: ProgramCourse.TimedTakeover, on clock: LoadClock) -> String {
+    private func detail(of timed: ProgramTimeline.TimedTakeover, on clock: LoadClock) -> String {
         let takeover = timed.takeover
-        let length = ProgramCourse.resolution.limited(by: [self.limit]).duration(of: timed.bounds)
+        let length = ProgramTimeline.resolution.limited(by: [self.limit]).duration(of: timed.bounds)
         return "After \(takeover.fault.title) at \(clock.moment(takeover.time.lowerBound)),"
             + " there was no working holder for \(length)."
     }

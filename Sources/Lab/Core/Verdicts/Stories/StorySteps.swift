@@ -16,19 +16,19 @@ struct StorySteps {
     /// The number of steps that always get a line of their own.
     private static let linesMax = 3
 
-    private let course: RunCourse
+    private let analysis: RunAnalysis
     private let period: ClosedRange<Int64>
     /// In the order of their starts.
     private let steps: [Step]
 
-    init(during period: ClosedRange<Int64>, in course: RunCourse) {
-        let begun = course.faults.filter { $0.isOperation || $0.effectiveStart != nil }
+    init(during period: ClosedRange<Int64>, in analysis: RunAnalysis) {
+        let begun = analysis.faults.filter { $0.isOperation || $0.effectiveStart != nil }
             .filter { $0.requestedStart <= period.upperBound }
-            .map { Step(record: $0, time: $0.window(until: course.duration)) }
+            .map { Step(record: $0, time: $0.window(until: analysis.duration)) }
             .sorted { $0.time.lowerBound < $1.time.lowerBound }
         let overlapping = begun.filter { $0.time.upperBound > period.lowerBound }
         let last = begun.max { $0.time.upperBound < $1.time.upperBound }
-        self.course = course
+        self.analysis = analysis
         self.period = period
         self.steps = overlapping.isEmpty ? [last].compactMap(\.self) : overlapping
     }
@@ -58,8 +58,8 @@ struct StorySteps {
 
     private func moment(of step: Step) -> Moment {
         let (title, requested) = (step.record.rowTitle, step.record.requestedStart)
-        let effect = self.course.clock.moment(step.time.lowerBound)
-        let end = self.course.clock.moment(step.time.upperBound)
+        let effect = self.analysis.clock.moment(step.time.lowerBound)
+        let end = self.analysis.clock.moment(step.time.upperBound)
         let hasEnded = step.time.upperBound < self.period.upperBound && end != effect
         let until = hasEnded ? ", until \(end)" : ""
         // A fault on several links or members takes effect on one after another.

@@ -11,11 +11,11 @@ struct StoryWords {
 
     private static let claimsMax = 2
 
-    let course: RunCourse
+    let analysis: RunAnalysis
 
-    var history: History { self.course.history }
+    var history: History { self.analysis.history }
 
-    func moment(_ time: Int64) -> String { self.course.clock.moment(time) }
+    func moment(_ time: Int64) -> String { self.analysis.clock.moment(time) }
 
     /// The member that served an operation, or else the client that it went through.
     func source(of operation: OperationID) -> String {
@@ -38,7 +38,7 @@ struct StoryWords {
     /// The source of an answer with its role and a verb, at the time of the answer.
     func answer(_ id: OperationID, _ verb: String) -> Moment {
         let (time, source) = (self.history.operations[id].ret, self.source(of: id))
-        let claim = self.course.claims.claims(at: time).first { $0.member == source }
+        let claim = self.analysis.claims.claims(at: time).first { $0.member == source }
         let role = claim.map { " (leader\($0.termText))" } ?? ""
         return Moment(time: time, text: "\(source)\(role) \(verb)")
     }
@@ -59,7 +59,7 @@ struct StoryWords {
 
     /// The latest claims to lead that were first seen in a period.
     func newLeaders(during time: ClosedRange<Int64>) -> [Moment] {
-        self.course.claims.all.filter { time.contains($0.since) }.suffix(Self.claimsMax).map(
+        self.analysis.claims.all.filter { time.contains($0.since) }.suffix(Self.claimsMax).map(
             self.moment
         )
     }
@@ -67,7 +67,7 @@ struct StoryWords {
     /// A claim that is older than the load is dated to its start.
     func moment(of claim: LeaderClaim) -> Moment {
         Moment(
-            time: max(self.course.clock.origin, claim.since),
+            time: max(self.analysis.clock.origin, claim.since),
             text: "\(claim.member) claimed to lead\(claim.termText)"
         )
     }
@@ -75,7 +75,7 @@ struct StoryWords {
     /// What the first power loss in a period took from a member's disk.
     func discardedData(of member: String?, during time: Range<Int64>) -> [String] {
         guard let member else { return [] }
-        let losses = self.course.faults.filter {
+        let losses = self.analysis.faults.filter {
             $0.fault.has(.cutsPower) && time.contains($0.start)
         }
         let probes = losses.flatMap(\.probes).filter { $0.name == "disk \(member)" && $0.passed }

@@ -19,7 +19,7 @@ package struct ViolationStory: Sendable {
 
     /// The everyday name, such as "stale read".
     package let name: String
-    /// The position of its violation in `Judgement.outcome`.
+    /// The position of its violation in `RunEvaluation.outcome`.
     package let violation: Int
     /// When it first showed.
     package private(set) var time: Int64
@@ -46,10 +46,10 @@ package struct ViolationStory: Sendable {
     package private(set) var text = ""
 
     /// Nil if the violation has no time.
-    init?(of index: Int, in judgement: Judgement) {
-        let violation = judgement.outcome.violations[index]
-        let history = judgement.course.history
-        let words = StoryWords(course: judgement.course)
+    init?(of index: Int, in evaluation: RunEvaluation) {
+        let violation = evaluation.outcome.violations[index]
+        let history = evaluation.analysis.history
+        let words = StoryWords(analysis: evaluation.analysis)
         let answers = violation.witness.filter {
             history.operations.indices.contains($0) && history.operations[$0].outcome == .ok
         }
@@ -70,12 +70,13 @@ package struct ViolationStory: Sendable {
         self.times = Set([time] + violation.occurrences.map { history.operations[$0].ret })
             .subtracting([.max]).sorted()
         self.member = violation.member
-        if violation.kind == .lostWrite, answers.count == 2, judgement.checks.finalElements != nil {
+        if violation.kind == .lostWrite, answers.count == 2, evaluation.checks.finalElements != nil
+        {
             self.tellLoss(
                 of: answers[0],
                 missingFrom: answers[1],
                 key: violation.keys.first,
-                in: judgement,
+                in: evaluation,
                 words
             )
         } else if let answer, let missed = violation.missed {
@@ -103,12 +104,12 @@ package struct ViolationStory: Sendable {
         answer: OperationID?,
         _ words: StoryWords
     ) {
-        self.claims = words.course.claims.claims(at: self.time)
+        self.claims = words.analysis.claims.claims(at: self.time)
         if violation.kind == .twoLeaders, let since = violation.since {
-            let rivals = words.course.claims.all.filter {
+            let rivals = words.analysis.claims.all.filter {
                 $0.since == since || $0.member == violation.member && self.claims.contains($0)
             }
-            let steps = StorySteps(during: min(since, self.time)...self.time, in: words.course)
+            let steps = StorySteps(during: min(since, self.time)...self.time, in: words.analysis)
             self.moments = steps.moments() + rivals.map(words.moment)
             self.isComplete = rivals.count > 1
             return
@@ -121,23 +122,26 @@ package struct ViolationStory: Sendable {
                 Moment(time: self.time, text: crashed.map { "\($0) crashed" } ?? self.name)
             )
         }
-        self.moments = self.tellSteps(around: violation, in: words.course) + moments
+        self.moments = self.tellSteps(around: violation, in: words.analysis) + moments
     }
 
     /// The steps between the first and the last part of a violation's evidence.
     ///
     /// One of them may become the focus.
-    private mutating func tellSteps(around violation: Violation, in course: RunCourse) -> [Moment] {
-        let history = course.history
+    private mutating func tellSteps(
+        around violation: Violation,
+        in analysis: RunAnalysis
+    ) -> [Moment] {
+        let history = analysis.history
         let calls = violation.witness.filter(history.operations.indices.contains).map {
             history.operations[$0].call
         }
         let messages = violation.messages.compactMap { history.watchBatches.dropFirst($0).first }
         let times = calls + messages.map(\.time) + [violation.since].compactMap(\.self)
         let period = times.reduce(self.time, min)...times.reduce(self.time, max)
-        let steps = StorySteps(during: period, in: course)
+        let steps = StorySteps(during: period, in: analysis)
         let starts = steps.starts
-        let loadEnd = course.timeline.start(of: .final) ?? .max
+        let loadEnd = analysis.timeline.start(of: .final) ?? .max
         // The evidence may lie far apart, as a write and the final request that misses it do.
         let before = times.filter { $0 <= starts.last ?? loadEnd }.max()
         // A final request shows a defect long after its cause, and so may the user's checker.
@@ -179,9 +183,9 @@ package struct ViolationStory: Sendable {
         let request = history.requestWords(of: read, keys: keys)
         let period = min(operations[newer].call, self.time)...self.time
         self.member = history.servers(of: [read])[0]
-        self.claims = words.course.claims.claims(at: self.time)
+        self.claims = words.analysis.claims.claims(at: self.time)
         self.isComplete = true
-        let steps = StorySteps(during: period, in: words.course)
+        let steps = StorySteps(during: period, in: words.analysis)
         self.moments =
             steps.moments(from: period.lowerBound) + words.newLeaders(during: period) + [
                 words.operation(newer, keys: keys),
@@ -196,19 +200,19 @@ package struct ViolationStory: Sendable {
         of write: OperationID,
         missingFrom read: OperationID,
         key: Symbol?,
-        in judgement: Judgement,
+        in evaluation: RunEvaluation,
         _ words: StoryWords
     ) {
         let (history, operations) = (words.history, words.history.operations)
-        let all = judgement.checks.lostWrites ?? []
-        let hasFreshReads = judgement.results.contains {
-            $0.name == judgement.orderCheck && [.yes, .isolation(.strict)].contains($0.expected)
+        let all = evaluation.checks.lostWrites ?? []
+        let hasFreshReads = evaluation.results.contains {
+            $0.name == evaluation.orderCheck && [.yes, .isolation(.strict)].contains($0.expected)
         }
         let (evidence, miss) = history.bounds(ofLoss: write, missingFrom: read, key: key) {
             read,
             evidence in
             let source = words.source(of: read)
-            let leaders = words.course.claims.claims(at: operations[read].call).map(\.member)
+            let leaders = words.analysis.claims.claims(at: operations[read].call).map(\.member)
             return hasFreshReads || leaders.contains(source) || source == words.source(of: evidence)
         }
         self.operations = [write, evidence, miss]
@@ -217,10 +221,10 @@ package struct ViolationStory: Sendable {
         self.times = all.map { operations[$0].ret }.sorted()
         self.markName = "acknowledgement of a lost write"
         self.focus = operations[write].ret
-        self.claims = words.course.claims.claims(at: self.focus)
+        self.claims = words.analysis.claims.claims(at: self.focus)
         self.isComplete = true
         let period = min(operations[write].call, self.time)...self.time
-        let steps = StorySteps(during: period, in: words.course)
+        let steps = StorySteps(during: period, in: words.analysis)
         // A write that was still there when a step began may have been lost in that step.
         if let start = steps.starts.first(where: { $0 > operations[evidence].ret }) {
             self.focus = start
@@ -252,10 +256,10 @@ package struct ViolationStory: Sendable {
     }
 }
 
-extension Judgement {
+extension RunEvaluation {
     /// The stories of a run's violations, the earliest first.
     package var explanations: [ViolationStory] {
-        guard self.course.history.imported == nil else { return [] }
+        guard self.analysis.history.imported == nil else { return [] }
         // A member in a crash loop has a violation for each exit.
         let violations = self.outcome.violations
         let kinds = Dictionary(grouping: violations.indices) { violations[$0].name }

@@ -28,23 +28,23 @@ extension OutageTime {
         self.otherSteps = outage.otherFaults
     }
 
-    init(of outage: Outage, in course: RunCourse) {
+    init(of outage: Outage, in analysis: RunAnalysis) {
         self.init(of: outage)
-        self.period.harnessDelay = course.harnessDelay(in: outage.time)
+        self.period.harnessDelay = analysis.harnessDelay(in: outage.time)
     }
 }
 
 extension ElectionTime {
     /// An election of the first service.
-    init(of election: Election, in course: RunCourse) {
-        self.init(of: election, in: nil, course)
-        self.term = election.term.flatMap { course.timeline.terms[$0] }
-        self.termOrNumber = election.term.flatMap(course.timeline.terms.termOrNumber)
+    init(of election: Election, in analysis: RunAnalysis) {
+        self.init(of: election, in: nil, analysis)
+        self.term = election.term.flatMap { analysis.timeline.terms[$0] }
+        self.termOrNumber = election.term.flatMap(analysis.timeline.terms.termOrNumber)
     }
 
-    init(of election: Election, in service: String?, _ course: RunCourse) {
+    init(of election: Election, in service: String?, _ analysis: RunAnalysis) {
         var period = MeasuredPeriod(of: election)
-        period.harnessDelay = course.harnessDelay(in: election.time)
+        period.harnessDelay = analysis.harnessDelay(in: election.time)
         self.init(period, oldLeader: election.oldLeader, newLeader: election.newLeader)
         self.service = service
         self.term = election.term
@@ -53,7 +53,7 @@ extension ElectionTime {
         self.isInDoubt = election.isInDoubt
         self.isCutShort = election.isCutShort
         self.interimClaims = election.interimClaims
-        self.writeOutage = course.writes.longestGap(during: election).map(OutageTime.init)
-        self.readOutage = course.reads.longestGap(during: election).map(OutageTime.init)
+        self.writeOutage = analysis.writes.longestGap(during: election).map(OutageTime.init)
+        self.readOutage = analysis.reads.longestGap(during: election).map(OutageTime.init)
     }
 }

@@ -6,30 +6,30 @@ import Timelines
 
 /// Makes the result's row of each step.
 struct StepRowBuilder {
-    private let course: RunCourse
+    private let analysis: RunAnalysis
     private let furtherElections: [Int?: [ElectionTime]]
     private let writes: [Int?: [Outage]]
     private let reads: [Int?: [Outage]]
     /// The members that claimed to lead a further service.
     private let furtherLeaders: Set<String>
 
-    init(of course: RunCourse, furtherElections: [ElectionTime]) {
-        let further = course.furtherServices.map(\.service)
-        self.course = course
+    init(of analysis: RunAnalysis, furtherElections: [ElectionTime]) {
+        let further = analysis.furtherServices.map(\.service)
+        self.analysis = analysis
         self.furtherElections = Dictionary(
             grouping: furtherElections.filter { !$0.isInDoubt },
             by: \.period.step
         )
-        self.writes = Dictionary(grouping: course.writes.outages, by: \.fault)
-        self.reads = Dictionary(grouping: course.reads.outages, by: \.fault)
+        self.writes = Dictionary(grouping: analysis.writes.outages, by: \.fault)
+        self.reads = Dictionary(grouping: analysis.reads.outages, by: \.fault)
         self.furtherLeaders = Set(
-            course.claims.all.filter { further.contains($0.service) }.map(\.member)
+            analysis.claims.all.filter { further.contains($0.service) }.map(\.member)
         )
     }
 
     func row(_ outage: FaultOutage) -> StepRow {
-        let course = self.course
-        let fault = course.faults[outage.fault]
+        let analysis = self.analysis
+        let fault = analysis.faults[outage.fault]
         var row = StepRow(
             position: outage.fault,
             id: fault.id,
@@ -37,14 +37,14 @@ struct StepRowBuilder {
         )
         row.isOperation = fault.isOperation
         row.isRestore = fault.isRestore
-        row.isOnProgram = fault.touches(course.program.instances)
+        row.isOnProgram = fault.touches(analysis.program.instances)
         row.leadership = self.leadership(in: outage, under: fault)
         let further = self.furtherElections[outage.fault] ?? []
-        row.furtherElections = course.furtherServices.compactMap { leader in
+        row.furtherElections = analysis.furtherServices.compactMap { leader in
             further.filter { $0.service == leader.service }.longest
         }
-        row.firstWrite = course.timeToFirst(.write, after: outage).map(self.polled)
-        row.firstRead = course.timeToFirst(.read, after: outage).map(self.polled)
+        row.firstWrite = analysis.timeToFirst(.write, after: outage).map(self.polled)
+        row.firstRead = analysis.timeToFirst(.read, after: outage).map(self.polled)
         row.writes = self.outages(of: .write, in: outage)
         row.reads = self.outages(of: .read, in: outage)
         row.areOutagesCutShort = outage.areOutagesCutShort
@@ -59,21 +59,21 @@ struct StepRowBuilder {
 
     /// A time whose end a poll or a request showed, perhaps late.
     private func polled(_ time: Int64) -> Bounds {
-        Bounds(least: max(0, time - self.course.electionResolution), most: time)
+        Bounds(least: max(0, time - self.analysis.electionResolution), most: time)
     }
 
     private func leadership(in row: FaultOutage, under fault: FaultRecord) -> StepRow.Leadership {
-        let course = self.course
-        if let vacancy = row.vacancy { return .lost(ElectionTime(of: vacancy, in: course)) }
+        let analysis = self.analysis
+        if let vacancy = row.vacancy { return .lost(ElectionTime(of: vacancy, in: analysis)) }
         if case .kept(let member) = row.leadership {
-            let hasElection = !course.elections.overlapping(row.window).isEmpty
+            let hasElection = !analysis.elections.overlapping(row.window).isEmpty
             return hasElection ? .inAnotherRow : .kept(member: member)
         }
         let hitsFurtherLeader = fault.hit.contains(where: self.furtherLeaders.contains)
         if hitsFurtherLeader, !fault.isOperation { return .otherService }
-        if course.history.storeLacks(StoreFeature.leader.rawValue) { return .notReported }
+        if analysis.history.storeLacks(StoreFeature.leader.rawValue) { return .notReported }
         if fault.isRestore { return .newCluster }
-        let leaders = course.timeline.leaders
+        let leaders = analysis.timeline.leaders
         let earlier = leaders.countInFront { $0.time.lowerBound <= fault.requestedStart }
         return leaders[..<earlier].last?.member == "" ? .noneBefore : .unaffected
     }
@@ -84,14 +84,14 @@ struct StepRowBuilder {
         let overlapping = isWrite ? row.overlappingWriteOutage : row.overlappingReadOutage
         var outages = StepRow.Outages()
         outages.own = (isWrite ? row.writeOutage : row.readOutage).map {
-            OutageTime(of: $0, in: self.course)
+            OutageTime(of: $0, in: self.analysis)
         }
         outages.overlapping = overlapping.map(OutageTime.init)
         outages.downtime = (isWrite ? row.writeDowntime : row.readDowntime).map(OutageTime.init)
         outages.count = all.count
-        outages.overlapsAny = !self.course.acknowledgements(of: kind).outages
+        outages.overlapsAny = !self.analysis.acknowledgements(of: kind).outages
             .overlapping(row.window).isEmpty
-        guard let shown = outages.shown, !self.course.faults[row.fault].isRestore else {
+        guard let shown = outages.shown, !self.analysis.faults[row.fault].isRestore else {
             return outages
         }
         let others = all.overlapping(row.disruption) + [overlapping].compactMap(\.self)

@@ -13,7 +13,7 @@ struct AppendWorkload: Workload {
 
     private let writesPerKey: Int
     private let actions: ActionTable<Action>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     /// The appends so far to each of the places that hold one key at a time.
     private var appends: [Int]
 
@@ -22,7 +22,7 @@ struct AppendWorkload: Workload {
         self.actions = ActionTable(
             zip(Action.allCases, options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
         self.appends = Array(repeating: 0, count: options.keys)
     }
 

@@ -9,7 +9,7 @@ package struct PlainRegisterWorkload: Workload {
 
     private let keys: Int
     private let actions: ActionTable<Verb>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     private var open: [ValueStep?]
     /// The value of each register that was last read or written.
     private var latest: [Symbol: Symbol] = [:]
@@ -19,7 +19,7 @@ package struct PlainRegisterWorkload: Workload {
         self.actions = ActionTable(
             zip([.read, .write, .cas], options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
         self.open = Array(repeating: nil, count: clients)
     }
 

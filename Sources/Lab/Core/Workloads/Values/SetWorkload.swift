@@ -10,7 +10,7 @@ struct SetWorkload: Workload {
     private let keys: Int
     private let writesPerKey: Int
     private let actions: ActionTable<Verb>
-    private var clients: [ClientDrawing]
+    private var clients: [ClientGenerator]
     private var adds = 0
 
     init(_ options: WorkloadOptions, clients: Int, seed: UInt64) {
@@ -19,7 +19,7 @@ struct SetWorkload: Workload {
         self.actions = ActionTable(
             zip([.add, .list], options.resolvedWeights).map { ($0, $1.weight) }
         )
-        self.clients = ClientDrawing.all(clients: clients, options: options, seed: seed)
+        self.clients = ClientGenerator.all(clients: clients, options: options, seed: seed)
     }
 
     mutating func next(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {

@@ -157,7 +157,7 @@ package final class LinkFabric {
     private func listenLater() {
         guard !self.isShortOfMeans else { return }
         self.isShortOfMeans = true
-        _ = Appointments.shared.make(at: MonotonicClock.now() + Proxy.pause) { [weak self] in
+        _ = TimerQueue.shared.make(at: MonotonicClock.now() + Proxy.pause) { [weak self] in
             self?.isShortOfMeans = false
             self?.updateListeners()
         }

@@ -88,7 +88,7 @@ final class Proxy: SocketUser {
             // Whoever waits is still there in a while; to be told of it until then would keep the
             // thread from everybody else.
             self.listener?.await([], for: self)
-            _ = Appointments.shared.make(at: MonotonicClock.now() + Self.pause) {
+            _ = TimerQueue.shared.make(at: MonotonicClock.now() + Self.pause) {
                 self.listener?.await(.readable, for: self)
             }
         }

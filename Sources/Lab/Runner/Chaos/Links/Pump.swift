@@ -51,7 +51,7 @@ final class Pump {
     private var sealed = false
     private var sourceDied = false
     private var headBooking: (slice: Int, due: Int64)?
-    private var wake: Appointments.Appointment?
+    private var wake: TimerQueue.Handle?
     private var cutSince: Int64?
 
     /// Bytes of this connection handed to the sink.
@@ -267,9 +267,9 @@ final class Pump {
     private func wake(at time: Int64) -> Bool {
         if let wake = self.wake {
             guard time < wake.time else { return true }
-            Appointments.shared.cancel(wake)
+            TimerQueue.shared.cancel(wake)
         }
-        self.wake = Appointments.shared.make(at: time) {
+        self.wake = TimerQueue.shared.make(at: time) {
             self.wake = nil
             if let link = self.link { self.noteDelay(MonotonicClock.now() - time, on: link) }
             self.advance()
@@ -283,7 +283,7 @@ final class Pump {
     }
 
     private func sleep() {
-        if let wake = self.wake { Appointments.shared.cancel(wake) }
+        if let wake = self.wake { TimerQueue.shared.cancel(wake) }
         self.wake = nil
     }
 }

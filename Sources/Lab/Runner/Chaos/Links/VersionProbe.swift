@@ -69,8 +69,8 @@ final class VersionProbe: SocketUser {
         }
         let probe = VersionProbe(socket, session, padding: padding, traffic: traffic)
         let deadline = MonotonicClock.now() + limit.nanoseconds
-        let expiry = Appointments.shared.make(at: deadline) { probe.finish() }
-        defer { Appointments.shared.cancel(expiry) }
+        let expiry = TimerQueue.shared.make(at: deadline) { probe.finish() }
+        defer { TimerQueue.shared.cancel(expiry) }
         return await withCheckedContinuation { continuation in
             probe.done = continuation
             socket.await(.writable, for: probe)

@@ -16,7 +16,7 @@ final class PacketRelay: SocketUser {
         /// Packets pass the shuffler first, and then the queue.
         var shuffler: PacketShuffler
         var queue = PacketQueue()
-        var wake: Appointments.Appointment?
+        var wake: TimerQueue.Handle?
         var receivedPackets = 0
 
         @SocketActor
@@ -50,7 +50,7 @@ final class PacketRelay: SocketUser {
     private var lanes: [UInt64: Lane] = [:]
     private var lateness = RelayLateness()
     private var drops = InterfaceDrops(interface: PacketRedirect.port)
-    private var dropCheck: Appointments.Appointment?
+    private var dropCheck: TimerQueue.Handle?
 
     init(_ network: ClusterNetwork, fabric: LinkFabric) {
         self.network = network
@@ -108,7 +108,7 @@ final class PacketRelay: SocketUser {
     func close() {
         if let socket = self.socket { SocketLoop.remove(socket.descriptor, self.registration) }
         self.socket = nil
-        if let check = self.dropCheck { Appointments.shared.cancel(check) }
+        if let check = self.dropCheck { TimerQueue.shared.cancel(check) }
         self.dropCheck = nil
     }
 
@@ -162,7 +162,7 @@ final class PacketRelay: SocketUser {
     private func scheduleDropCheck(for lane: Lane) {
         guard self.dropCheck == nil else { return }
         let time = MonotonicClock.now() + Self.dropCheckInterval
-        self.dropCheck = Appointments.shared.make(at: time) {
+        self.dropCheck = TimerQueue.shared.make(at: time) {
             self.dropCheck = nil
             if self.takeInterfaceDrops() { self.noteLoss(on: lane) }
         }
@@ -214,10 +214,10 @@ final class PacketRelay: SocketUser {
         }
         let due = [lane.shuffler.nextDue, lane.queue.nextDue].compactMap(\.self).min()
         guard due != lane.wake?.time else { return }
-        if let wake = lane.wake { Appointments.shared.cancel(wake) }
+        if let wake = lane.wake { TimerQueue.shared.cancel(wake) }
         lane.wake = nil
         guard let due else { return }
-        lane.wake = Appointments.shared.make(at: due) {
+        lane.wake = TimerQueue.shared.make(at: due) {
             lane.wake = nil
             self.deliver(lane)
         }

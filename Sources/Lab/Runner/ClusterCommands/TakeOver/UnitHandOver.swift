@@ -229,7 +229,7 @@ struct UnitHandOver: Sendable {
         try Files.writeAtomically((lines ?? "").utf8, to: log, mode: 0o600)
         throw StartFailure(
             description:
-                "\(member.name) does not serve under \(unit): \(LastWords.of(logAt: log)); its log is \(log)"
+                "\(member.name) does not serve under \(unit): \(ExitReason.of(logAt: log)); its log is \(log)"
         )
     }
 

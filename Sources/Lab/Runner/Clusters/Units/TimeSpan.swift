@@ -11,7 +11,7 @@ package enum TimeSpan {
         (["M", "month", "months"], 2_629_800_000_000),
         (["y", "year", "years"], 31_557_600_000_000),
     ]
-    private static let measure = Measure(
+    private static let parser = QuantityParser(
         Self.units.flatMap { unit in unit.names.map { ($0, unit.microseconds) } },
         allowsSpaces: true
     )
@@ -19,7 +19,7 @@ package enum TimeSpan {
     /// The span that `2min 30s`, `500ms` or the plain number of seconds `90` spells; nil for anything
     /// else, `infinity` included.
     package static func duration(parsing text: String) -> Duration? {
-        guard let total = Self.measure.total(of: text), total < Int128(9e15) else { return nil }
+        guard let total = Self.parser.total(of: text), total < Int128(9e15) else { return nil }
         return .microseconds(Int64(total))
     }
 

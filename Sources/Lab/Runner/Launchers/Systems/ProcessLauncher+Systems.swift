@@ -82,7 +82,7 @@ extension ProcessLauncher {
         let client = try await ClientProcess(plan, log: MemberLog(path: self.clientLogPath))
         let goal = "asking the client for roles"
         do { try await client.open(settings: system.settings ?? []) } catch {
-            let words = try await LastWords.spoken(logAt: self.clientLogPath)
+            let words = try await ExitReason.spoken(logAt: self.clientLogPath)
             let quote = words.isEmpty ? "" : ": \(words)"
             throw ClustersError(
                 goal,

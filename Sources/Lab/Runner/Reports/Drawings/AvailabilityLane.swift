@@ -11,11 +11,11 @@ struct AvailabilityLane {
     let outages: [Outage]
 
     /// Leaves out the periods that end before `start`.
-    init(of wanted: OperationClass, in course: RunCourse, from start: Int64) {
-        let answers = course.acknowledgements(of: wanted)
+    init(of wanted: OperationClass, in analysis: RunAnalysis, from start: Int64) {
+        let answers = analysis.acknowledgements(of: wanted)
         self.outages = answers.outages.filter { $0.time.upperBound > start }
         // A break narrower than a third of a pixel would be invisible.
-        let breakMin = max(500_000_000, (course.duration - start) / 3_000)
+        let breakMin = max(500_000_000, (analysis.duration - start) / 3_000)
         for time in answers.moments {
             let continues = self.served.last.map { time - $0.upperBound < breakMin } ?? false
             let start = continues ? self.served.removeLast().lowerBound : time

@@ -8,7 +8,7 @@ import Verdicts
 extension TimelineDrawing {
     /// A lane for each Kubernetes component, with its lease, its exits and its unanswered requests.
     mutating func components() {
-        let components = self.report.assessment.components
+        let components = self.report.overview.components
         guard !components.isEmpty else { return }
         for component in components {
             let top = self.canvas.y
@@ -42,7 +42,8 @@ extension TimelineDrawing {
             self.removals(of: component.name)
         }
         self.canvas.y += 8
-        let server = self.report.judgement.course.setup.isBalanced ? "the endpoint" : "an apiserver"
+        let server =
+            self.report.evaluation.analysis.setup.isBalanced ? "the endpoint" : "an apiserver"
         self.notes.append(
             "An orange tick in the lane of \(server) is a request that failed or has an unknown outcome."
         )
@@ -50,7 +51,7 @@ extension TimelineDrawing {
 
     /// The times in which the endpoint did not use an apiserver, in a lane below the apiserver's own.
     private mutating func removals(of apiserver: String) {
-        let removals = self.report.assessment.endpoint?.removals ?? []
+        let removals = self.report.overview.endpoint?.removals ?? []
         let times = removals.filter { $0.apiserver == apiserver }.map { removal in
             let start = removal.start ?? 0
             return start..<max(start, removal.end ?? self.report.duration)

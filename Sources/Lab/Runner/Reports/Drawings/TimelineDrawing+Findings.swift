@@ -10,7 +10,7 @@ import Verdicts
 extension TimelineDrawing {
     /// A member's own claims, whether or not the lab counts it as the leader.
     mutating func claims(of member: String, top: Double) {
-        let own = self.report.judgement.course.claims.all.filter { $0.member == member }
+        let own = self.report.evaluation.analysis.claims.all.filter { $0.member == member }
         for claim in own.suffix(Self.spanLimit) {
             let end = max(claim.since, claim.hasEnded ? claim.until : self.report.duration)
             guard self.shows(end) else { continue }
@@ -25,7 +25,7 @@ extension TimelineDrawing {
     }
 
     mutating func overlaps() {
-        let overlaps = self.report.judgement.course.claims.overlaps.filter {
+        let overlaps = self.report.evaluation.analysis.claims.overlaps.filter {
             self.shows($0.time.upperBound)
         }
         guard !overlaps.isEmpty else { return }

@@ -40,7 +40,7 @@ extension TimelineDrawing {
         self.canvas.name("leader", y: top + 15)
         self.canvas.box((0, SVGCanvas.plot), y: top, height: 22, style: "track")
         let leaders = self.shownLeaders
-        let resolution = TimeResolution(self.report.judgement.course.electionResolution)
+        let resolution = TimeResolution(self.report.evaluation.analysis.electionResolution)
         for leader in leaders.prefix(Self.spanLimit) {
             let span = self.span(leader.time)
             let start = max(leader.time.lowerBound, self.isLive ? 0 : self.start)
@@ -292,7 +292,7 @@ extension TimelineDrawing {
     private mutating func availability(_ name: String, _ operations: OperationClass) {
         let lane = AvailabilityLane(
             of: operations,
-            in: self.report.judgement.course,
+            in: self.report.evaluation.analysis,
             from: self.start
         )
         let top = self.canvas.y + 11

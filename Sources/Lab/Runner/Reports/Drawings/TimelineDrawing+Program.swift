@@ -9,7 +9,7 @@ import Verdicts
 extension TimelineDrawing {
     /// A lane for each instance of the user's program.
     mutating func instances() {
-        let program = self.report.judgement.course.program
+        let program = self.report.evaluation.analysis.program
         guard !program.instances.isEmpty else { return }
         self.holders()
         let limit = Self.spanLimit * 4 / program.instances.count
@@ -41,7 +41,7 @@ extension TimelineDrawing {
 
     /// A lane with the holders of the watched election, and with the times without a working holder.
     private mutating func holders() {
-        let holders = self.report.judgement.course.program.holders
+        let holders = self.report.evaluation.analysis.program.holders
         guard holders.isObserved else { return }
         self.canvas.name("holder", y: self.canvas.y + 13)
         let tenures = (holders.election?.tenures ?? []).filter { self.shows($0.time.upperBound) }
@@ -144,6 +144,6 @@ extension RunReport {
     /// The two actions that violate the expectation `exclusive`; empty if it is not violated.
     var exclusivityWitness: [ExclusivityCheck.Action] {
         let isViolated = self.outcome.violations.contains { $0.kind == .exclusive }
-        return isViolated ? self.judgement.course.exclusivity.witness : []
+        return isViolated ? self.evaluation.analysis.exclusivity.witness : []
     }
 }

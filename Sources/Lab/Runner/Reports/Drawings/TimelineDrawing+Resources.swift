@@ -18,7 +18,7 @@ extension TimelineDrawing {
 
     /// A lane for each alarm, marked from a sample that has it to the member's next one that does.
     mutating func alarms() {
-        let samples = self.report.assessment.samples.filter { self.shows($0.time) }
+        let samples = self.report.overview.samples.filter { self.shows($0.time) }
         for alarm in samples.flatMap(\.event.alarms).distinct.prefix(4) {
             var periods: [ClosedRange<Int64>] = []
             var open: [String: Int] = [:]
@@ -52,7 +52,7 @@ extension TimelineDrawing {
         text: (Int64) -> String
     ) {
         var series: [String: [Point]] = [:]
-        for (time, sample) in self.report.assessment.samples where self.shows(time) {
+        for (time, sample) in self.report.overview.samples where self.shows(time) {
             if let value = value(sample) {
                 series[sample.member, default: []].append((time, max(0, value)))
             }

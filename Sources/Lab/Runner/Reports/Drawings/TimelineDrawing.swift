@@ -33,7 +33,7 @@ struct TimelineDrawing {
         self.report = report
         self.start = start
         self.isLive = isLive
-        self.explanations = report.judgement.explanations
+        self.explanations = report.evaluation.explanations
         self.shownFaults = report.faults.filter {
             start == 0 || $0.window(until: report.duration).upperBound > start
         }

@@ -13,19 +13,19 @@ struct ExcerptTimes {
     private let notable: [Int64]
     private let duration: Int64
 
-    init(of judgement: Judgement) {
-        let course = judgement.course
-        let operations = course.history.operations
-        let stories = judgement.opening
+    init(of evaluation: RunEvaluation) {
+        let analysis = evaluation.analysis
+        let operations = analysis.history.operations
+        let stories = evaluation.opening
         let witness = stories.flatMap(\.operations).filter(operations.indices.contains)
-        let windows = course.faults.map { $0.window(until: course.duration) }
+        let windows = analysis.faults.map { $0.window(until: analysis.duration) }
         var times = stories.flatMap { $0.moments.map(\.time) + [$0.time] }
         times += witness.prefix(12).map { operations[$0].call }
         times += windows.map(\.lowerBound) + windows.map(\.upperBound)
-        times += course.timeline.leaders.map(\.time.lowerBound)
-        times += judgement.explanations.map(\.time)
+        times += analysis.timeline.leaders.map(\.time.lowerBound)
+        times += evaluation.explanations.map(\.time)
         self.notable = Array(times.distinct.prefix(Self.notableMax))
-        self.duration = course.duration
+        self.duration = analysis.duration
     }
 
     /// Times, each with the number of entries to keep on either side of it, for at most `total` entries.

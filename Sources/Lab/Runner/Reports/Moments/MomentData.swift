@@ -42,7 +42,7 @@ struct MomentData {
         self.report = report
         self.witness = report.outcome.violations.first.map { WitnessNames($0, in: report.history) }
         let named =
-            (self.witness?.operations ?? []) + report.judgement.opening.flatMap(\.operations)
+            (self.witness?.operations ?? []) + report.evaluation.opening.flatMap(\.operations)
         self.evidence = Set(
             named.filter(report.history.operations.indices.contains).prefix(Self.evidenceMax)
         )
@@ -67,7 +67,7 @@ struct MomentData {
         let total = self.operationsMax
         guard operations.count > total else { return Array(operations.indices) }
         var kept = self.evidence
-        let times = ExcerptTimes(of: self.report.judgement)
+        let times = ExcerptTimes(of: self.report.evaluation)
         for (time, count) in times.shares(of: total - kept.count) {
             let middle = operations.countInFront { $0.call < time }
             kept.formUnion(((middle - count)..<(middle + count)).clamped(to: operations.indices))

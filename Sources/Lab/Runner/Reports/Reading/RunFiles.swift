@@ -73,16 +73,16 @@ package struct RunFiles: Sendable {
             details.experimentFile = file
         }
         if !history.isOfExistingCluster { details.members = self.members(of: history) }
-        let judgement = record.judgement()
-        details.instances = judgement.course.program.instances.map {
+        let evaluation = record.evaluation()
+        details.instances = evaluation.analysis.program.instances.map {
             MemberPage(name: $0, logTail: self.log(of: $0, in: history).lines)
         }
         let logs = RunLogs(of: self, history: history)
-        if !judgement.outcome.violations.isEmpty {
-            details.witnessLog = logs.merged(around: judgement.opening)
+        if !evaluation.outcome.violations.isEmpty {
+            details.witnessLog = logs.merged(around: evaluation.opening)
         }
-        details.logExcerpt = logs.excerpt(around: ExcerptTimes(of: judgement))
-        return RunReport(judgement, details: details).listing(self.artefacts())
+        details.logExcerpt = logs.excerpt(around: ExcerptTimes(of: evaluation))
+        return RunReport(evaluation, details: details).listing(self.artefacts())
     }
 
     /// The run's history, with what its directory says it is held to.
@@ -97,7 +97,7 @@ package struct RunFiles: Sendable {
 
     /// What there is to show of the members' processes: units from `units`, logs from `logs`.
     package func members(of history: History) -> [MemberPage] {
-        RunTimeline(of: history, until: .max).members.map { member in
+        ClusterTimeline(of: history, until: .max).members.map { member in
             let unit = self.unit(of: member.name)
             let log = self.log(of: member.name, in: history)
             return MemberPage(

@@ -57,14 +57,14 @@ package struct RunRecord: Sendable {
         self.isHeld = true
     }
 
-    package func judgement() -> Judgement {
-        let judgement = Judgement(of: self.history, held: self.expectations, known: self.known)
+    package func evaluation() -> RunEvaluation {
+        let evaluation = RunEvaluation(of: self.history, held: self.expectations, known: self.known)
         // The oldest files have only the sentences of their doubts, some of which are found again.
-        let found = judgement.undecided.filter { $0.reason != .unspecified }.map(\.sentence)
+        let found = evaluation.undecided.filter { $0.reason != .unspecified }.map(\.sentence)
         var known = self.known
         known.undecided.removeAll { $0.reason == .unspecified && found.contains($0.sentence) }
-        guard known != self.known else { return judgement }
-        return Judgement(of: self.history, held: self.expectations, known: known)
+        guard known != self.known else { return evaluation }
+        return RunEvaluation(of: self.history, held: self.expectations, known: known)
     }
 }
 

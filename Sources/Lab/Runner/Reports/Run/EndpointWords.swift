@@ -14,10 +14,10 @@ struct EndpointWords {
     private static let rowsMax = 30
 
     private let report: RunReport
-    private let endpoint: EndpointCourse
+    private let endpoint: EndpointActivity
 
     init?(report: RunReport) {
-        guard let endpoint = report.assessment.endpoint else { return nil }
+        guard let endpoint = report.overview.endpoint else { return nil }
         self.report = report
         self.endpoint = endpoint
     }

@@ -72,7 +72,7 @@ struct EventDetails {
     private func redundancy(hasKills: Bool) -> Fact? {
         guard self.report.history.hasEtcdAPI else { return nil }
         let value =
-            switch self.report.assessment.events[self.row.fault].redundancy {
+            switch self.report.overview.events[self.row.fault].redundancy {
             case .kept: hasKills ? "lost by the kill" : "kept"
             case .restored(let time): self.words.polledTime(Bounds(exactly: time))
             case .reduced: "fewer voters"
@@ -89,7 +89,7 @@ struct EventDetails {
     /// Nil for a system, in which the lab does not see the event that lost a write.
     private var lostWrites: Fact? {
         guard self.report.history.hasEtcdAPI else { return nil }
-        let count = self.report.assessment.events[self.row.fault].lostWrites
+        let count = self.report.overview.events[self.row.fault].lostWrites
         return Fact(
             name: "Writes lost",
             value: count.map { Figures.count($0) } ?? "unknown",

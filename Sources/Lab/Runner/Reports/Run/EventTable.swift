@@ -30,7 +30,7 @@ struct EventTable {
     }
 
     var section: Section? {
-        let assessment = self.report.assessment
+        let overview = self.report.overview
         let hasTakeovers = self.report.clusterOutages.count < self.report.outages.count
         let legend = self.clusterLegend + (hasTakeovers ? [Self.takeoverLegend] : [])
         let longest = self.longestOutage
@@ -50,8 +50,8 @@ struct EventTable {
             rows: rows
         )
         table.legend = legend
-        let notRun = assessment.notRun.map { event in
-            let title = assessment.steps.first { $0.fault == event.step }?.title
+        let notRun = overview.notRun.map { event in
+            let title = overview.steps.first { $0.fault == event.step }?.title
             return [
                 Cell(title ?? event.step, notes: title == nil ? [] : [event.step]),
                 Cell("not run: \(event.reason)"),
@@ -78,7 +78,7 @@ struct EventTable {
             self.report.history.hasEtcdAPI
             ? "every affected member" : "the client of every affected member"
         let requests =
-            self.report.judgement.course.setup.isBalanced
+            self.report.evaluation.analysis.setup.isBalanced
             ? "through the endpoint" : self.report.applicationText
         return [
             ("New leader", "The time from the loss of the leader to the next one\(uncounted)."),
@@ -117,7 +117,7 @@ struct EventTable {
     private var slowLeaderNote: String? {
         let resolution = self.report.times.electionResolution.nanoseconds
         let hasLateLoss = self.report.outages.contains { row in
-            let step = self.report.assessment.step(of: self.report.faults[row.fault])
+            let step = self.report.overview.step(of: self.report.faults[row.fault])
             guard step?.syncTime != nil, let vacancy = row.vacancy else { return false }
             return vacancy.time.lowerBound > row.window.lowerBound + resolution
         }
@@ -131,7 +131,7 @@ struct EventTable {
     /// An assessment's step has a plain title, with the lab's command below it.
     private func name(_ row: FaultOutage) -> Cell {
         let fault = self.fault(row)
-        let step = self.report.assessment.step(of: fault)
+        let step = self.report.overview.step(of: fault)
         let stores =
             fault.fault.has(.changesVersion) ? self.report.timeline.stores(during: row.window) : []
         let command =
@@ -215,7 +215,7 @@ struct EventTable {
 
     /// What was unusual, and on demand the other figures.
     private func notes(_ row: FaultOutage) -> Cell {
-        let event = self.report.assessment.events[row.fault]
+        let event = self.report.overview.events[row.fault]
         let details = EventDetails(row, in: self.report)
         guard self.report.takeoverText(of: self.fault(row)) == nil else {
             var cell = Cell("", .mid)
@@ -224,8 +224,8 @@ struct EventTable {
         }
         var notes = [self.slowdown(during: row.window)].compactMap(\.self)
         // The answer has one figure for a restore, and the row repeats it.
-        if self.report.assessment.step(of: self.fault(row))?.topic == .restore,
-            let time = self.report.judgement.restores.first?.timeToResume
+        if self.report.overview.step(of: self.fault(row))?.topic == .restore,
+            let time = self.report.evaluation.restores.first?.timeToResume
         {
             notes.append("the first write after \(SpanText.rounded(time))")
         }

@@ -13,7 +13,7 @@ import Verdicts
 enum ReportFacts {
     /// The main results.
     static func figures(of report: RunReport) -> [Fact] {
-        let course = report.judgement.course
+        let analysis = report.evaluation.analysis
         var facts = Self.programFigures(of: report) + Self.leaderFigures(of: report)
         let times = report.times
         let widest = times.writes.outages.widest
@@ -35,7 +35,7 @@ enum ReportFacts {
             facts.append(
                 Fact(
                     name: "failed requests",
-                    value: course.failedRequests.application.text,
+                    value: analysis.failedRequests.application.text,
                     note: report.applicationText
                 )
             )
@@ -82,8 +82,8 @@ enum ReportFacts {
 
     /// The results of the user's program, which come before those of the cluster.
     private static func programFigures(of report: RunReport) -> [Fact] {
-        let course = report.judgement.course
-        guard course.history.program != nil else { return [] }
+        let analysis = report.evaluation.analysis
+        guard analysis.history.program != nil else { return [] }
         let convergence = report.expectations.first {
             $0.name == .convergesWithin && $0.isApplicable
         }
@@ -109,7 +109,7 @@ enum ReportFacts {
                     note: "of the program, without a fault"
                 )
             },
-            course.program.events.last { $0.kind == .exited }.map {
+            analysis.program.events.last { $0.kind == .exited }.map {
                 Fact(name: "exit status", value: "\($0.number ?? 0)", note: "of \($0.instance)")
             },
         ].compactMap(\.self)
@@ -117,12 +117,12 @@ enum ReportFacts {
 
     /// The tested system; unknown settings are left out.
     static func configuration(of report: RunReport) -> [Fact] {
-        let (details, setup) = (report.details, report.judgement.course.setup)
+        let (details, setup) = (report.details, report.evaluation.analysis.setup)
         let size =
-            report.assessment.databaseSize.map {
+            report.overview.databaseSize.map {
                 [$0.first, $0.max].map(Figures.decimalBytes).distinct
             } ?? []
-        let trips = report.assessment.roundTrips.map {
+        let trips = report.overview.roundTrips.map {
             "\($0.zones.joined(separator: "–")) \(SpanText.rounded($0.measured))"
         }
         let hasTimeout = report.history[.clientTimeout] != nil

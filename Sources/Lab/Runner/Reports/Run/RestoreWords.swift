@@ -86,6 +86,6 @@ struct RestoreWords {
 
 extension RunReport {
     var restores: [RestoreWords] {
-        self.judgement.restores.map { RestoreWords(outcome: $0, report: self) }
+        self.evaluation.restores.map { RestoreWords(outcome: $0, report: self) }
     }
 }

@@ -82,10 +82,10 @@ extension RunReport {
     }
 
     var failures: Section? {
-        let whole = self.judgement.course.failedRequests
-        let isBalanced = self.judgement.course.setup.isBalanced
+        let whole = self.evaluation.analysis.failedRequests
+        let isBalanced = self.evaluation.analysis.setup.isBalanced
         let members = isBalanced ? [] : whole.members.keys.filter { !$0.isEmpty }.sorted()
-        let isAPI = self.judgement.course.isLoadOnAPI
+        let isAPI = self.evaluation.analysis.isLoadOnAPI
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
             let others = row.sharesFailures ? ", \(TimeWords.withAnotherFault)" : ""
@@ -138,7 +138,7 @@ extension RunReport {
             .table(
                 Table(
                     ["Component", "Lease", "Leases lost", "Other exits", "Restarts"],
-                    texts: self.assessment.components.map { component in
+                    texts: self.overview.components.map { component in
                         let lease = component.holdsLease.map {
                             [
                                 $0 ? "held" : "not held",

@@ -79,7 +79,9 @@ extension RunReport {
             "Program",
             lead: "The events of “\(command)”. Its actions are on the timeline.",
             isOnlyInPage: true,
-            .table(self.table(of: self.judgement.course.program.events.filter { !$0.isFrequent })),
+            .table(
+                self.table(of: self.evaluation.analysis.program.events.filter { !$0.isFrequent })
+            ),
             Self.panel(logs.joined())
         )
     }

@@ -36,7 +36,7 @@ extension RunReport {
         case .junit:
             // The cases must not depend on which lines a program has printed.
             var result = self.result
-            result.checks += self.judgement.unusedProgramChecks
+            result.checks += self.evaluation.unusedProgramChecks
             return result.junitXML(
                 experiment: self.details.experiment,
                 store: StoreName.text(self.details.store),

@@ -21,7 +21,7 @@ extension RunReport {
         if finding == nil { history.operations.removeAll { $0.ret == .max && $0.error == 0 } }
         let outcome = CheckOutcome(violations: finding.map { [$0] } ?? [])
         self.init(
-            Judgement(course: RunCourse(of: history), outcome: outcome),
+            RunEvaluation(analysis: RunAnalysis(of: history), outcome: outcome),
             details: RunDetails()
         )
     }
@@ -50,7 +50,7 @@ extension RunReport {
             // The history lacks the start of an older fault, and so its figures.
             let isWhole = fault.requestedStart >= 0
             // A workload that began later has missed the start of the outage.
-            let isLoaded = fault.requestedStart >= self.judgement.course.writes.load.lowerBound
+            let isLoaded = fault.requestedStart >= self.evaluation.analysis.writes.load.lowerBound
             let hasWrites =
                 isWhole && isLoaded && (step.writes.own ?? step.writes.downtime) != nil
             let writes = words.gap(in: .write, of: step).map {

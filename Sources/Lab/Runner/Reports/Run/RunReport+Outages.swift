@@ -24,7 +24,8 @@ extension RunReport {
                 "Elections and outages are those of the cluster\(load), not of your program."
             )
         }
-        if self.judgement.course.program.holders.takeovers.contains(where: { !$0.idle.isEmpty }) {
+        if self.evaluation.analysis.program.holders.takeovers.contains(where: { !$0.idle.isEmpty })
+        {
             notes.append("A takeover does not count the time in which no instance could work.")
         }
         if let gap = self.times.longestInaction {

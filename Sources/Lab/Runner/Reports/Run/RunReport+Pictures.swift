@@ -103,7 +103,7 @@ extension RunReport {
 
     private func otherViolations(linksTimes: Bool) -> Table {
         let hasLinks = linksTimes && self.outcome.violations.count > 1
-        let stories = hasLinks ? self.judgement.explanations : []
+        let stories = hasLinks ? self.evaluation.explanations : []
         let rows = self.outcome.violations.enumerated().dropFirst().map { index, violation in
             let time = stories.first { $0.violation == index }?.time
             let link = time.map { HTMLPage.link(violation.name, choosing: $0) }
@@ -129,7 +129,7 @@ extension RunReport {
             \(charts.joined(separator: "\n"))
             <div class="key"><span>Each bar is an operation, from call to return. Outlined bars with a \
             letter are the witness. Pale bars are other operations on the same keys. An unknown \
-            outcome is drawn 20 ms long. Keys and values are in quotes.\(self.judgement.model.hasRevisions ? revisions : "")</span></div>\
+            outcome is drawn 20 ms long. Keys and values are in quotes.\(self.evaluation.model.hasRevisions ? revisions : "")</span></div>\
             \(omitted)
             """
     }

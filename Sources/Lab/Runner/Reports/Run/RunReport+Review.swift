@@ -43,7 +43,7 @@ extension RunReport {
 
     /// The same opening for the terminal, where it comes last; empty for other runs.
     package var reviewLines: [String] {
-        guard let review = self.assessment.review else { return [] }
+        guard let review = self.overview.review else { return [] }
         let answers = review.answers.flatMap {
             [$0.title, "  \($0.text)"] + ($0.command.map { ["  To test it: \($0)"] } ?? [])
         }
@@ -62,7 +62,7 @@ extension RunReport {
     }
 
     private func notesOnTimes(_ review: ClusterReview) -> [String] {
-        [review.busyNote, self.judgement.delayedStart?.sentence].compactMap(\.self)
+        [review.busyNote, self.evaluation.delayedStart?.sentence].compactMap(\.self)
     }
 
     /// The sentences below the advice, or in its place.

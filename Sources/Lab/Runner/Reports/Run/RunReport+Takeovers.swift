@@ -27,7 +27,7 @@ extension RunReport {
 
     /// The reaction of the user's program to a fault; nil for a fault on the cluster.
     func takeoverText(of fault: FaultRecord) -> String? {
-        let program = self.judgement.course.program
+        let program = self.evaluation.analysis.program
         guard fault.touches(program.instances) else { return nil }
         guard let timed = program.longestTakeover(after: fault) else {
             return program.holders.isObserved ? "no holder was lost" : "no holder is known"
@@ -43,6 +43,6 @@ extension RunReport {
             result -> Int64? in
             if case .time(let limit) = result.expected { limit } else { nil }
         }
-        return ProgramCourse.resolution.limited(by: limits)
+        return ProgramTimeline.resolution.limited(by: limits)
     }
 }

@@ -23,11 +23,11 @@ extension RunReport {
 
     /// Nil for a run without writes.
     private var resolutionNote: String? {
-        let course = self.judgement.course
-        guard let writes = course.writes.resolution else { return nil }
+        let analysis = self.evaluation.analysis
+        guard let writes = analysis.writes.resolution else { return nil }
         let parts = [
             "\(SpanText.rounded(self.times.electionResolution.nanoseconds)) for elections",
-            course.reads.resolution.map { "\(SpanText.rounded($0)) for read outages" },
+            analysis.reads.resolution.map { "\(SpanText.rounded($0)) for read outages" },
         ]
         return "Their resolution is \(parts.compactMap(\.self).joined(separator: ", "))"
             + " and \(SpanText.rounded(writes)) for write outages."

@@ -9,7 +9,7 @@ package import Verdicts
 
 /// Everything that is said about a run, worked out once and rendered in several forms.
 ///
-/// A report is a pure function of a judgement and of what the run was: the same two give the same bytes
+/// A report is a pure function of an evaluation and of what the run was: the same two give the same bytes
 /// in every form.
 package struct RunReport: Sendable {
     /// How many operations ended how.
@@ -36,11 +36,11 @@ package struct RunReport: Sendable {
         package var max: Int64 = 0
     }
 
-    package let judgement: Judgement
+    package let evaluation: RunEvaluation
     /// The verdict and its evidence, from which every form is rendered.
     package var result: RunResult
     package private(set) var details: RunDetails
-    package let assessment: Assessment
+    package let overview: RunOverview
     let clock: LoadClock
     /// The number that is shown for each fault's ID, because IDs need not be in order of time.
     var faultNumbers: [Int: Int]
@@ -49,13 +49,15 @@ package struct RunReport: Sendable {
     /// All errors, most frequent first.
     package let errors: [FaultOutage.ErrorCount]
 
-    package init(_ judgement: Judgement, details: RunDetails) {
-        let history = judgement.course.history
-        self.judgement = judgement
-        self.result = judgement.result
+    package init(_ evaluation: RunEvaluation, details: RunDetails) {
+        let history = evaluation.analysis.history
+        self.evaluation = evaluation
+        self.result = evaluation.result
         self.details = details
-        self.assessment = Assessment(of: judgement)
-        self.faultNumbers = Dictionary(zip(judgement.course.faults.map(\.id), 1...)) { first, _ in
+        self.overview = RunOverview(of: evaluation)
+        self.faultNumbers = Dictionary(zip(evaluation.analysis.faults.map(\.id), 1...)) {
+            first,
+            _ in
             first
         }
         self.clock = history.clock
@@ -111,21 +113,21 @@ package struct RunReport: Sendable {
     }
 }
 
-/// What the judgement and the run's course say, by shorter names.
+/// Shorter names for parts of the evaluation and the analysis.
 extension RunReport {
-    package var history: History { self.judgement.course.history }
+    package var history: History { self.evaluation.analysis.history }
     /// What became of each fault, by the time it was asked for.
-    package var faults: [FaultRecord] { self.judgement.course.faults }
+    package var faults: [FaultRecord] { self.evaluation.analysis.faults }
     /// When the last thing happened: nanoseconds since the run's start.
-    package var duration: Int64 { self.judgement.course.duration }
-    package var timeline: RunTimeline { self.judgement.course.timeline }
+    package var duration: Int64 { self.evaluation.analysis.duration }
+    package var timeline: ClusterTimeline { self.evaluation.analysis.timeline }
     /// What each fault cost, in the order of `faults`.
-    package var outages: [FaultOutage] { self.judgement.course.outages }
+    package var outages: [FaultOutage] { self.evaluation.analysis.outages }
     /// What is proven broken, and what is undecided.
-    package var outcome: CheckOutcome { self.judgement.outcome }
+    package var outcome: CheckOutcome { self.evaluation.outcome }
     /// The final comparison of the members; nil when there was none.
-    package var agreement: MemberAgreement? { self.judgement.course.agreement }
-    package var expectations: [ExpectationResult] { self.judgement.results }
+    package var agreement: MemberAgreement? { self.evaluation.analysis.agreement }
+    package var expectations: [ExpectationResult] { self.evaluation.results }
     package var times: RunTimes { self.result.times }
     package var status: RunStatus { self.result.status }
     /// The verdict in one sentence, the word first.
@@ -134,7 +136,7 @@ extension RunReport {
     package var reason: String { self.result.reason }
     package var doubts: [String] { self.result.doubts.map(\.sentence) }
     package var findings: [String] {
-        self.assessment.findings.map { $0.sentence }
+        self.overview.findings.map { $0.sentence }
     }
     /// The rows of `outages` without the faults on the user's program.
     package var clusterOutages: [FaultOutage] {

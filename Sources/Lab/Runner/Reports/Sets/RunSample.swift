@@ -211,7 +211,7 @@ package struct RunSample: Sendable, Codable {
         self.failedRequests = file.failedRequests?.clients
         self.applicationRequests = file.failedRequests?.application
         self.remarks = file.remarks
-        self.caveats = file.caveats ?? (try? files.report())?.judgement.caveats
+        self.caveats = file.caveats ?? (try? files.report())?.evaluation.caveats
         self.hasLostLease = file.components?.first { $0.holdsLease != nil }.map {
             $0.lostLeases + ($0.expiredLeases ?? 0) > 0
         }

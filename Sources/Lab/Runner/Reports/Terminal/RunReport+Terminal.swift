@@ -20,7 +20,7 @@ extension RunReport {
             return (first + self.figureSections + [self.findingsSection]).compactMap(\.self)
         }
         // Failed requests are the subject of a run on Kubernetes.
-        let failures = self.judgement.course.isLoadOnAPI ? self.failures : nil
+        let failures = self.evaluation.analysis.isLoadOnAPI ? self.failures : nil
         return (first + [self.takeovers, failures, self.components]).compactMap(\.self)
     }
 
@@ -41,7 +41,7 @@ extension RunReport {
         }
         let meaning =
             "In an outage, no write or no read succeeded. Recovery counts from a fault's end."
-        let failures = self.judgement.course.isLoadOnAPI ? self.failuresNote : nil
+        let failures = self.evaluation.analysis.isLoadOnAPI ? self.failuresNote : nil
         let legend = [meaning, failures, self.timesOrigin].compactMap(\.self).joined(separator: " ")
         return [words.sharedMarkNote, legend].compactMap(\.self)
     }
@@ -63,7 +63,7 @@ extension RunReport {
     package var unstatedFindings: [String] {
         let checksLosses = self.expectations.contains { $0.name == .lostAcks && $0.isApplicable }
         return self.outageNotes
-            + self.assessment.findings
+            + self.overview.findings
             .filter { !$0.repeatsTable && !(checksLosses && $0.kind == .lostWrites) }
             .map(\.sentence)
     }

@@ -36,7 +36,7 @@ package struct Explorer: Sendable {
         let symptoms: [Symptom]
         let hasCheckedIsolation: Bool
         /// Nil if the run left no history.
-        let course: RunCourse?
+        let analysis: RunAnalysis?
     }
 
     /// The files of this many inconclusive runs are kept, and of this many runs of each finding.
@@ -194,9 +194,9 @@ package struct Explorer: Sendable {
             try await self.run(seed: run.seed, number: run.number, memory: run.memory)
         } finish: { _, result in
             guard let result else { return true }
-            if let course = result.course, self.space.learns {
-                let logs = RunLogs(of: RunFiles(path: result.child.path), history: course.history)
-                memory.learn(from: course, logs: logs.timedLines(last: SearchMemory.linesMax))
+            if let analysis = result.analysis, self.space.learns {
+                let logs = RunLogs(of: RunFiles(path: result.child.path), history: analysis.history)
+                memory.learn(from: analysis, logs: logs.timedLines(last: SearchMemory.linesMax))
             }
             let (time, findings) = (earlierTime + clock.now, set.findings?.count)
             try self.add(result, to: &set, at: time)
@@ -263,21 +263,21 @@ package struct Explorer: Sendable {
         if finished == nil { sample.isOverdue = true }
         if sample.directory == nil { sample.sentence += " (seed \(seed))" }
         try FindingFolder.deleteData(ofRun: child.path)
-        let judgement =
-            sample.directory == nil ? nil : try? RunFiles(path: child.path).report().judgement
-        judgement.map(self.jobs.note)
-        if let judgement { Self.setAsideSharedEvidence(of: judgement, in: &sample) }
-        let coverage = judgement.map { DigestComparison(of: $0.course.history).coverage }
+        let evaluation =
+            sample.directory == nil ? nil : try? RunFiles(path: child.path).report().evaluation
+        evaluation.map(self.jobs.note)
+        if let evaluation { Self.setAsideSharedEvidence(of: evaluation, in: &sample) }
+        let coverage = evaluation.map { DigestComparison(of: $0.analysis.history).coverage }
         if coverage?.isEmpty == false { sample.comparedMembers = coverage }
-        let symptoms = Symptom.all(in: judgement, sample).filter { !$0.mayFollow }
+        let symptoms = Symptom.all(in: evaluation, sample).filter { !$0.mayFollow }
         if Task.isCancelled, symptoms.isEmpty, sample.verdict == .inconclusive {
             try child.deleteFiles()
             return nil
         }
-        if symptoms.isEmpty, sample.verdict != .holds, judgement?.course.damageByDesign != nil {
+        if symptoms.isEmpty, sample.verdict != .holds, evaluation?.analysis.damageByDesign != nil {
             sample.isDamagedByDesign = true
         }
-        let isolation = judgement?.results.first {
+        let isolation = evaluation?.results.first {
             $0.name == .isolation && $0.status != .inconclusive
         }
         return Result(
@@ -286,14 +286,16 @@ package struct Explorer: Sendable {
             sample: sample,
             symptoms: symptoms,
             hasCheckedIsolation: isolation != nil,
-            course: judgement?.course
+            analysis: evaluation?.analysis
         )
     }
 
     /// A search needs a required text or a second holder in only one run, so the others are judged without them.
-    private static func setAsideSharedEvidence(of judgement: Judgement, in sample: inout RunSample)
-    {
-        let history = judgement.course.history
+    private static func setAsideSharedEvidence(
+        of evaluation: RunEvaluation,
+        in sample: inout RunSample
+    ) {
+        let history = evaluation.analysis.history
         guard let recorded = Expectations.recorded(in: history)?.expectations else { return }
         var expectations = recorded
         if !recorded.requiredLogs.isEmpty {
@@ -302,7 +304,7 @@ package struct Explorer: Sendable {
             if !unlogged.isEmpty { expectations.requiredLogs = [] }
         }
         if recorded.exclusive {
-            let check = judgement.course.exclusivity
+            let check = evaluation.analysis.exclusivity
             if check.lacksOnlySecondHolder { expectations.exclusive = false }
             if check.lacksOnlySecondHolder || check.hasSecondHolder {
                 sample.hasSecondHolder = check.hasSecondHolder
@@ -310,13 +312,13 @@ package struct Explorer: Sendable {
         }
         guard sample.verdict == .inconclusive, sample.isOverdue != true, expectations != recorded
         else { return }
-        let lenient = Judgement(of: history, held: expectations)
+        let lenient = RunEvaluation(of: history, held: expectations)
         (sample.verdict, sample.sentence) = (lenient.status, lenient.sentence)
     }
 
     private func add(_ result: Result, to set: inout RunSet, at time: Int64) throws {
         set.countFaults(of: result.sample)
-        set.count(skipped: result.course?.skipReasons ?? [])
+        set.count(skipped: result.analysis?.skipReasons ?? [])
         if result.hasCheckedIsolation { set.caveats?.removeAll { $0.kind == .uncheckedIsolation } }
         var (sample, findings) = (result.sample, set.findings ?? [])
         (sample.faults, sample.samples, sample.remarks) = ([], nil, nil)
@@ -341,7 +343,10 @@ package struct Explorer: Sendable {
             // Another kind of violation under one label may be another bug.
             let isNewKind = !findings[index].kinds.contains(symptom.kind)
             if isNewKind { findings[index].kinds.append(symptom.kind) }
-            findings[index].add(seed: result.seed, wasOverloaded: result.course?.wasLabLate ?? true)
+            findings[index].add(
+                seed: result.seed,
+                wasOverloaded: result.analysis?.wasLabLate ?? true
+            )
             if findings[index].seeds.count == 1 {
                 findings[index].size = try? RecordedRun(named: result.child.path).experiment
                     .sizeRank

@@ -182,7 +182,7 @@ struct FindingFolder {
             decoding: try Files.read(self.folder.file("experiment.yaml")),
             as: UTF8.self
         )
-        let symptom = Symptom.all(in: report.judgement).first {
+        let symptom = Symptom.all(in: report.evaluation).first {
             $0.name == self.finding.symptom
         }
         let knowsReleases = report.history.hasEtcdAPI

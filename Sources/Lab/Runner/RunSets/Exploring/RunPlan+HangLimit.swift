@@ -13,7 +13,8 @@ extension RunPlan.Options {
         let operations = experiment.steps.count { $0.isDuringFaults == true }
         // The start counts as one more step.
         var limit =
-            Duration.seconds(300) + step * (max(operations, SwarmDrawing.serviceStepsMax) + 1)
+            Duration.seconds(300) + step
+            * (max(operations, ExperimentGenerator.serviceStepsMax) + 1)
         limit += .nanoseconds(experiment.duration)
         for program in experiment.programs {
             limit += program.service.readiness.timeout + .nanoseconds(program.wait ?? 0)

@@ -26,27 +26,27 @@ package struct SearchMemory: Sendable {
     package init() {}
 
     /// Learns from a run, with the lines of its members' logs and their times on the run's clock.
-    package mutating func learn(from course: RunCourse, logs: [(time: Int64, text: String)]) {
-        let elections = course.elections.filter {
-            $0.isClosed && !$0.isSameTerm && Self.showsFailover($0.time, among: course.faults)
+    package mutating func learn(from analysis: RunAnalysis, logs: [(time: Int64, text: String)]) {
+        let elections = analysis.elections.filter {
+            $0.isClosed && !$0.isSameTerm && Self.showsFailover($0.time, among: analysis.faults)
         }
         let times = elections.compactMap(\.bounds.most)
         self.elections = Array((self.elections + times).suffix(Self.electionsMax))
         self.hasDigests =
             self.hasDigests
-            || course.history.events(of: StateDigest.self).contains(where: \.event.coversEntries)
+            || analysis.history.events(of: StateDigest.self).contains(where: \.event.coversEntries)
         self.runs += 1
         self.hasFunctions =
             self.hasFunctions
-            || course.faults.contains { $0.fault.crashPoint == .anyFunction && $0.tookEffect }
-        let phases = course.history.events(of: RunPhase.self)
+            || analysis.faults.contains { $0.fault.crashPoint == .anyFunction && $0.tookEffect }
+        let phases = analysis.history.events(of: RunPhase.self)
         guard let start = phases.first(where: { $0.event == .load })?.time,
             let end = phases.first(where: { $0.event == .recovery })?.time, start < end,
-            course.faults.allSatisfy({ Self.teachesLogLines($0.fault) })
+            analysis.faults.allSatisfy({ Self.teachesLogLines($0.fault) })
         else { return }
         let aftermath = 2 * (self.failover ?? 1_000_000_000)
         // A fault of the whole network lasts for most of its run.
-        let faults = course.faults.filter { $0.fault.targets != [.all, .all] }
+        let faults = analysis.faults.filter { $0.fault.targets != [.all, .all] }
         self.logLines.count(
             logs,
             during: start..<end,

@@ -15,7 +15,8 @@ import YAMLFiles
 /// The experiments of a search, one for each seed.
 package struct SearchSpace: Sendable {
     private typealias Draw =
-        @Sendable (inout SwarmDrawing, ResolvedCluster, _ file: String, _ damagesDisks: Bool) throws
+        @Sendable (inout ExperimentGenerator, ResolvedCluster, _ file: String, _ damagesDisks: Bool)
+        throws
         -> Experiment
 
     /// The number of draws for one seed, since `tern run` refuses some combinations.
@@ -49,10 +50,10 @@ package struct SearchSpace: Sendable {
     private var damagesDisks = false
     private let workload: WorkloadOptions.Kind?
     private let upgradeTargets: [String]
-    private var stores = SwarmDrawing.Stores()
+    private var stores = ExperimentGenerator.Stores()
     private var drawsKind: @Sendable (FaultKind, _ damagesDisks: Bool) -> Bool = { _, _ in true }
-    private var draw: Draw = { drawing, cluster, file, _ in
-        drawing.experiment(on: cluster, file: file, cluster.capabilities(.planned))
+    private var draw: Draw = { generator, cluster, file, _ in
+        generator.experiment(on: cluster, file: file, cluster.capabilities(.planned))
     }
 
     /// Without `cluster`, each seed chooses a shipped one.
@@ -143,10 +144,10 @@ package struct SearchSpace: Sendable {
         self.promises = nil
         let resolved = try self.resolve(experiment.clusterFile).cluster
         self.drawsKind = { [experiment] in
-            SwarmDrawing.draws($0, for: experiment, on: resolved, damagesDisks: $1)
+            ExperimentGenerator.draws($0, for: experiment, on: resolved, damagesDisks: $1)
         }
-        self.draw = { [experiment] drawing, cluster, _, damagesDisks in
-            drawing.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
+        self.draw = { [experiment] generator, cluster, _, damagesDisks in
+            generator.rescheduled(experiment, on: cluster, damagesDisks: damagesDisks)
         }
     }
 
@@ -161,9 +162,9 @@ package struct SearchSpace: Sendable {
         }
         self.storeName = cluster.subjectName
         self.promises = promises
-        self.drawsKind = { SwarmDrawing.draws($0, for: nil, on: cluster, damagesDisks: $1) }
-        self.draw = { drawing, cluster, file, damagesDisks in
-            try drawing.experiment(
+        self.drawsKind = { ExperimentGenerator.draws($0, for: nil, on: cluster, damagesDisks: $1) }
+        self.draw = { generator, cluster, file, damagesDisks in
+            try generator.experiment(
                 on: cluster,
                 file: file,
                 heldTo: promises,
@@ -205,7 +206,7 @@ package struct SearchSpace: Sendable {
         }
         func flags(acceptedBy stores: [MemberStore]) throws -> Set<String> {
             try Set(
-                SwarmDrawing.flags.filter { name, values in
+                ExperimentGenerator.flags.filter { name, values in
                     var member = resolved.members[0]
                     member.extraFlags = [ServerFlag(name, values[0])]
                     return try stores.allSatisfy { try $0.objection(to: member) == nil }
@@ -245,13 +246,13 @@ package struct SearchSpace: Sendable {
             description: "the cluster and the options allow no fault"
         )
         for attempt in 0..<Self.attemptsMax {
-            var drawing = SwarmDrawing(seed: seed, attempt: attempt, self.stores)
-            drawing.workloadKind = self.workload
-            drawing.excludedKinds = self.excludedKinds
-            drawing.memory = memory
-            let drawn = drawing.cluster()
+            var generator = ExperimentGenerator(seed: seed, attempt: attempt, self.stores)
+            generator.workloadKind = self.workload
+            generator.excludedKinds = self.excludedKinds
+            generator.memory = memory
+            let drawn = generator.cluster()
             let (file, cluster) = try self.resolve(self.cluster ?? drawn)
-            var experiment = try self.draw(&drawing, cluster, file, self.damagesDisks)
+            var experiment = try self.draw(&generator, cluster, file, self.damagesDisks)
             experiment.override(flags: self.flags, settings: self.settings)
             experiment.store = self.store ?? experiment.store
             let kinds = Set(experiment.steps.map(\.fault.kind))

@@ -34,37 +34,39 @@ package struct Symptom: Sendable {
 
     /// The symptoms of a run that no other explains.
     package static func all(ofRun path: String) throws -> [Symptom] {
-        try Self.all(in: RunFiles(path: path).report().judgement).filter { !$0.mayFollow }
+        try Self.all(in: RunFiles(path: path).report().evaluation).filter { !$0.mayFollow }
     }
 
-    /// All symptoms of a run of a set, each once; the judgement is nil if it has no files.
-    static func all(in judgement: Judgement?, _ sample: RunSample) -> [Symptom] {
-        let symptoms = judgement.map(Self.all(in:)) ?? []
-        guard sample.isOverdue == true, symptoms.isEmpty, judgement?.course.damageByDesign == nil
+    /// All symptoms of a run of a set, each once; the evaluation is nil if it has no files.
+    static func all(in evaluation: RunEvaluation?, _ sample: RunSample) -> [Symptom] {
+        let symptoms = evaluation.map(Self.all(in:)) ?? []
+        guard sample.isOverdue == true, symptoms.isEmpty, evaluation?.analysis.damageByDesign == nil
         else { return symptoms }
         let sentence =
             "The run was stopped at its time limit. The store or the lab may have hung."
         return [Symptom(kind: "unfinished-run", sentence: sentence)]
     }
 
-    package static func all(in judgement: Judgement) -> [Symptom] {
-        let course = judgement.course
-        let damage = course.damageByDesign
+    package static func all(in evaluation: RunEvaluation) -> [Symptom] {
+        let analysis = evaluation.analysis
+        let damage = analysis.damageByDesign
         func isBeforeDamage(_ time: Int64) -> Bool { damage.map { time < $0 } ?? true }
         // The store is not held to progress that the lab or the machine prevented.
         let hasFailedCommand =
-            !course.history.hasEtcdAPI && Self.hasLoneFailure(among: course.faults)
+            !analysis.history.hasEtcdAPI && Self.hasLoneFailure(among: analysis.faults)
         let wasHindered =
-            hasFailedCommand || course.faults.contains { $0.isStuck && !$0.isOperation }
-            || course.faults.contains { !$0.gapsOfJump.isEmpty }
-            || judgement.outcome.undecided.contains {
+            hasFailedCommand || analysis.faults.contains { $0.isStuck && !$0.isOperation }
+            || analysis.faults.contains { !$0.gapsOfJump.isEmpty }
+            || evaluation.outcome.undecided.contains {
                 [.environment, .labFailure, .generator].contains($0.reason)
             }
 
-        let violations = judgement.outcome.violations.map { ViolationContext(of: $0, in: course) }
+        let violations = evaluation.outcome.violations.map {
+            ViolationContext(of: $0, in: analysis)
+        }
         var symptoms = Self.symptoms(of: violations.filter { isBeforeDamage($0.end) })
         let hasViolation = symptoms.contains { $0.mayCauseOthers }
-        let crashes = course.runtimeErrors.filter { isBeforeDamage($0.time) }.map(\.crash)
+        let crashes = analysis.runtimeErrors.filter { isBeforeDamage($0.time) }.map(\.crash)
         symptoms += crashes.map {
             Symptom(
                 kind: "crash",
@@ -73,7 +75,7 @@ package struct Symptom: Sendable {
                 mayFollow: hasViolation
             )
         }
-        for (time, anomaly) in course.anomalies where isBeforeDamage(time) {
+        for (time, anomaly) in analysis.anomalies where isBeforeDamage(time) {
             if anomaly.isFailedOperation, wasHindered { continue }
             var symptom = Symptom(kind: anomaly.check, sentence: anomaly.sentence)
             if !anomaly.cause.isEmpty {
@@ -83,14 +85,15 @@ package struct Symptom: Sendable {
             symptoms.append(symptom)
         }
         let crashLogs = violations.flatMap(\.crashLog) + crashes.flatMap(\.log)
-        let forbidden = Expectations.recorded(in: course.history)?.expectations.forbiddenLogs ?? []
-        for (time, match) in course.history.events(of: LogMatchEvent.self)
+        let forbidden =
+            Expectations.recorded(in: analysis.history)?.expectations.forbiddenLogs ?? []
+        for (time, match) in analysis.history.events(of: LogMatchEvent.self)
         where forbidden.contains(match.text) && isBeforeDamage(time) {
             symptoms.append(Self.symptom(of: match, crashLogs: crashLogs))
         }
         if damage == nil {
             if symptoms.isEmpty,
-                let missed = judgement.results.first(where: { $0.status == .violated })
+                let missed = evaluation.results.first(where: { $0.status == .violated })
             {
                 symptoms = [
                     Symptom(
@@ -102,9 +105,9 @@ package struct Symptom: Sendable {
             }
             let hasOtherCause =
                 hasViolation || !crashes.isEmpty
-                || course.anomalies.contains { $0.event.isFailedOperation }
+                || analysis.anomalies.contains { $0.event.isFailedOperation }
                 || violations.contains { $0.isKind(.memberCrash) }
-            if !wasHindered, !hasOtherCause { symptoms += Self.hangs(in: judgement) }
+            if !wasHindered, !hasOtherCause { symptoms += Self.hangs(in: evaluation) }
         }
         var names: Set<String> = []
         return symptoms.filter { names.insert($0.name).inserted }
@@ -173,14 +176,16 @@ package struct Symptom: Sendable {
     }
 
     /// The failure of the cluster to serve again after the faults were healed.
-    private static func hangs(in judgement: Judgement) -> [Symptom] {
-        let doubts = judgement.outcome.undecided
+    private static func hangs(in evaluation: RunEvaluation) -> [Symptom] {
+        let doubts = evaluation.outcome.undecided
         guard !doubts.contains(where: { $0.reason == .faultNotHealed }) else { return [] }
         if let doubt = doubts.first(where: { $0.reason == .noRecovery }) {
             return [Symptom(kind: "no-recovery", sentence: doubt.sentence)]
         }
-        guard judgement.course.history.events(of: ProgressEvent.self).count > 0 else { return [] }
-        return judgement.results.filter { $0.name == .progress && $0.status == .inconclusive }
+        guard evaluation.analysis.history.events(of: ProgressEvent.self).count > 0 else {
+            return []
+        }
+        return evaluation.results.filter { $0.name == .progress && $0.status == .inconclusive }
             .map { Symptom(kind: "no-progress", sentence: $0.sentence) }
     }
 
@@ -216,10 +221,10 @@ extension ViolationContext {
 
 extension RunSample {
     /// Counts a symptom among its violations if its run has it, even after another violation.
-    mutating func lookFor(_ symptom: String?, in judgement: Judgement?) {
+    mutating func lookFor(_ symptom: String?, in evaluation: RunEvaluation?) {
         guard let symptom else { return }
         self.violations.removeAll { $0 == symptom }
-        guard let found = Symptom.all(in: judgement, self).first(where: { $0.name == symptom })
+        guard let found = Symptom.all(in: evaluation, self).first(where: { $0.name == symptom })
         else { return }
         self.violations.append(symptom)
         if self.verdict != .violated {

@@ -18,8 +18,8 @@ struct ViolationContext {
     private let crashes: [Int64]
     private let witness: [Operation]
 
-    init(of finding: Violation, in course: RunCourse) {
-        let history = course.history
+    init(of finding: Violation, in analysis: RunAnalysis) {
+        let history = analysis.history
         self.witness = finding.witness.map { history.operations[$0] }
         let times =
             self.witness.map(\.ret).filter { $0 != .max }
@@ -28,7 +28,7 @@ struct ViolationContext {
             finding.kind == .memberCrash
             ? history.crashes.map(\.time).min() : nil
         let end = times.max() ?? crash ?? .max
-        let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
+        let records = analysis.faults.filter { $0.requestedStart <= end && !$0.didNothing }
         self.end = end
         (self.finding, self.history, self.faults) = (finding, history, records)
         self.crashes = records.filter { $0.fault.has(.interruptsWrites) }.map {

@@ -26,8 +26,8 @@ package final class Jobs: Sendable {
     var limit: Int { self.state.withLock { $0.limit } }
     var isFixed: Bool { self.state.withLock { $0.isFixed } }
 
-    func note(_ run: Judgement) {
-        let wasLate = run.course.wasLabLate
+    func note(_ run: RunEvaluation) {
+        let wasLate = run.analysis.wasLabLate
         let (before, after) = self.state.withLock { state in
             let before = state.current
             state.noteRun(wasLate: wasLate)
@@ -88,7 +88,7 @@ private enum Outcome<Item: Sendable, Result: Sendable>: Sendable {
     case measured(Double?)
 }
 
-extension RunCourse {
+extension RunAnalysis {
     /// Whether the machine was overloaded, which shows well before the delays would make the run Inconclusive.
     var wasLabLate: Bool { self.delay?.length ?? 0 > LabDelay.lengthMax / 2 }
 }

@@ -48,7 +48,7 @@ struct ChildRun {
         if !Files.exists(directory.report), isOverdue || !isCutShort,
             let report = try? files.report(),
             report.status == .violated || isOverdue && report.status == .inconclusive
-                || self.seeksSymptoms && !report.judgement.course.runtimeErrors.isEmpty
+                || self.seeksSymptoms && !report.evaluation.analysis.runtimeErrors.isEmpty
         {
             try report.write(to: directory)
         }
@@ -83,10 +83,10 @@ struct ChildRun {
         }
         // Checking a long history again takes time.
         if symptom != nil || !jobs.isFixed {
-            let judgement =
-                sample.directory == nil ? nil : try RunFiles(path: self.path).report().judgement
-            judgement.map(jobs.note)
-            sample.lookFor(symptom, in: judgement)
+            let evaluation =
+                sample.directory == nil ? nil : try RunFiles(path: self.path).report().evaluation
+            evaluation.map(jobs.note)
+            sample.lookFor(symptom, in: evaluation)
         }
         // An interrupted replay would count as one without the violation.
         guard Task.isCancelled, sample.verdict == .inconclusive else { return sample }

@@ -32,8 +32,10 @@ struct ClusterAudit {
     /// It does nothing unless the experiment asks for it, and every fault so far went as planned.
     static func run(under supervision: RunSupervision, isFinal: Bool) async {
         let session = supervision.session
-        guard session.experiment.isAudited, !session.board.endsEarly,
-            session.board.snapshot.faults.allSatisfy({ !$0.isOperation || $0.outcome == .effective }
+        guard session.experiment.isAudited, !session.liveState.endsEarly,
+            session.liveState.snapshot.faults.allSatisfy({
+                !$0.isOperation || $0.outcome == .effective
+            }
             ),
             session.recorder.inspect({ history in
                 !history.events(of: Undecided.self).contains {

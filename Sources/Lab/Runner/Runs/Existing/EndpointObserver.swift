@@ -83,7 +83,7 @@ actor EndpointObserver {
         let leader = (member: self.tracker.leader ?? "", term: self.tracker.term)
         guard leader != self.leader else { return }
         self.leader = leader
-        self.session.board.leads(leader.member, term: Int64(clamping: leader.term))
+        self.session.liveState.leads(leader.member, term: Int64(clamping: leader.term))
         self.session.recorder.record(
             LeaderEvent(member: leader.member, term: leader.term)
         )

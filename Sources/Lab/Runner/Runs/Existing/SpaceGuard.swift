@@ -65,7 +65,7 @@ final class SpaceGuard: Sendable {
         }
         let stop = Task {
             while self.problem == nil { try await Task.sleep(for: .milliseconds(20)) }
-            session.board.stopLoad()
+            session.liveState.stopLoad()
         }
         defer {
             self.isLoading.store(false, ordering: .relaxed)

@@ -51,7 +51,7 @@ actor CanaryClient {
         self.sending = Task {
             await withDiscardingTaskGroup { group in
                 var start = self.recorder.clock.now
-                while start < self.end, !self.session.board.endsEarly {
+                while start < self.end, !self.session.liveState.endsEarly {
                     // The writes and the reads of one round are spread evenly over its interval.
                     let routes = self.target.routes
                     let requests = routes.flatMap { [($0, true), ($0, false)] }
@@ -94,11 +94,11 @@ actor CanaryClient {
     func awaitService() async {
         guard let limit = self.session.experiment.expectations.timeLimitMax else { return }
         let start = self.recorder.clock.now
-        let wait = self.session.board.beginWait(for: "a write")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "a write")
+        defer { self.session.liveState.end(wait) }
         for patience in [Self.margin, limit] {
             await pollUntil(within: .nanoseconds(patience), every: .milliseconds(10)) {
-                self.lastWrite >= start || self.session.board.endsEarly
+                self.lastWrite >= start || self.session.liveState.endsEarly
                     || self.recorder.clock.now > self.end
             }
             let now = self.recorder.clock.now

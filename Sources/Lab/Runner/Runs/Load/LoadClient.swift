@@ -28,20 +28,20 @@ struct LoadClient: Sendable {
     /// The source of its requests, if that is not the recorder's workload.
     var generator: OwnGenerator?
 
-    /// Works until the pace ends, the board shows a violation or the task is cancelled.
+    /// Works until the pace ends, a violation is found or the task is cancelled.
     ///
     /// If `staysAtMember` returns false first, the result is the process number for the next member.
     func run(
         _ pace: LoadPace,
-        _ board: RunBoard,
+        _ liveState: LiveRunState,
         from first: Int32,
         while staysAtMember: () -> Bool
     ) async -> Int32? {
         var process = first
-        while !board.isLoadOver, let due = pace.next(from: self.recorder.clock.now) {
+        while !liveState.isLoadOver, let due = pace.next(from: self.recorder.clock.now) {
             guard (try? await self.recorder.clock.sleep(until: due)) != nil else { return nil }
             // A cluster that has gone meanwhile may have left its ports to another.
-            guard !board.isLoadOver else { return nil }
+            guard !liveState.isLoadOver else { return nil }
             guard staysAtMember() else { return process + Int32(self.clients) }
             guard let begun = await self.begin(as: process, due: due) else { return nil }
             if await self.perform(begun) == .info { process += Int32(self.clients) }

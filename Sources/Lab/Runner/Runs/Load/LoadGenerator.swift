@@ -47,10 +47,12 @@ package actor LoadGenerator {
         }
     }
 
-    /// Works from `start` to `end`, nanoseconds of the run's clock, or until the board shows a
+    /// Works from `start` to `end`, nanoseconds of the run's clock, or until `liveState` shows a
     /// violation; the clients take turns.
-    package nonisolated func run(from start: Int64, to end: Int64, board: RunBoard) async {
-        guard self.experiment.hasWorkload else { return await self.idle(until: end, board: board) }
+    package nonisolated func run(from start: Int64, to end: Int64, liveState: LiveRunState) async {
+        guard self.experiment.hasWorkload else {
+            return await self.idle(until: end, liveState: liveState)
+        }
         let count = self.experiment.clients
         let interval = max(1, Int64(Double(count) / self.experiment.rate * 1e9))
         await withDiscardingTaskGroup { group in
@@ -61,15 +63,15 @@ package actor LoadGenerator {
                     pace.start = start
                     pace.turns = LoadPace.Turns(of: number, among: count, seed: generator.seed)
                 }
-                group.addTask { [pace] in await self.run(client: number, pace, board) }
+                group.addTask { [pace] in await self.run(client: number, pace, liveState) }
             }
         }
         await self.end()
     }
 
     /// Gives the user's programs the time of a load.
-    private nonisolated func idle(until end: Int64, board: RunBoard) async {
-        while self.recorder.clock.now < end, !board.isLoadOver {
+    private nonisolated func idle(until end: Int64, liveState: LiveRunState) async {
+        while self.recorder.clock.now < end, !liveState.isLoadOver {
             guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { return }
         }
     }
@@ -78,13 +80,17 @@ package actor LoadGenerator {
         self.isOver = true
     }
 
-    private nonisolated func run(client number: Int, _ pace: LoadPace, _ board: RunBoard) async {
+    private nonisolated func run(
+        client number: Int,
+        _ pace: LoadPace,
+        _ liveState: LiveRunState
+    ) async {
         let watches = await self.watches(of: number)
         var process: Int32? = Int32(number)
         var version = self.target.version
         while let first = process, let route = self.route(of: number) {
             let client = await self.connect(number, to: route, watches: watches)
-            process = await client.run(pace, board, from: first) {
+            process = await client.run(pace, liveState, from: first) {
                 guard self.target.version != version else { return true }
                 version = self.target.version
                 return self.route(of: number)?.address == route.address

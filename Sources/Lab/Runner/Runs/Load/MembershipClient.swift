@@ -82,7 +82,7 @@ struct MembershipClient {
             let listed = try? await store.memberList(MemberListRequest(linearizable: true)).members
         else { return false }
         if let problem = self.problem(in: listed, of: access.cluster),
-            self.session.board.snapshot.finding == nil,
+            self.session.liveState.snapshot.finding == nil,
             (try? await self.supervision.client.status()[member.name]?.process.pid) == process
         {
             let finding = Violation(
@@ -91,7 +91,7 @@ struct MembershipClient {
                 detail: "After a linearizable read, it \(problem)."
             )
             self.session.recorder.record(finding)
-            self.session.board.violated(finding)
+            self.session.liveState.violated(finding)
         }
         guard let port else { return true }
         if let learner = listed.first(where: \.isLearner) {

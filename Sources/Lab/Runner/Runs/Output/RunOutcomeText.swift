@@ -47,7 +47,7 @@ package struct RunOutcomeText {
         )
     }
 
-    private var isAssessment: Bool { self.report.assessment.review != nil }
+    private var isAssessment: Bool { self.report.overview.review != nil }
 
     /// Those of an assessment would fill several screens.
     private func tables(isDetailed: Bool, notes: [String]) -> TerminalReport.Tables {
@@ -62,7 +62,7 @@ package struct RunOutcomeText {
             remarks.append("security: \(security)")
         }
         // The answers have scrolled away by now, and a verdict that holds does not approve them.
-        if let summary = self.report.assessment.review?.summary {
+        if let summary = self.report.overview.review?.summary {
             remarks.append("Assessment: \(summary)")
         }
         return remarks

@@ -14,7 +14,7 @@ package struct RunProgress: Sendable, Equatable {
     /// Operations ended in the last second.
     package var operationsPerSecond: Double
     package var counts: RunRecorder.Counts
-    package var board: RunBoard.Snapshot
+    package var liveState: LiveRunState.Snapshot
     /// Whether the members report their leader, and their terms.
     package var hasLeaders = true
     package var hasTerms = true
@@ -30,13 +30,13 @@ package struct RunProgress: Sendable, Equatable {
         duration: Int64,
         operationsPerSecond: Double,
         counts: RunRecorder.Counts,
-        board: RunBoard.Snapshot
+        liveState: LiveRunState.Snapshot
     ) {
         self.elapsed = elapsed
         self.duration = duration
         self.operationsPerSecond = operationsPerSecond
         self.counts = counts
-        self.board = board
+        self.liveState = liveState
     }
 
     /// The progress line; to fit a width, it drops details first and is then truncated.
@@ -55,7 +55,7 @@ package struct RunProgress: Sendable, Equatable {
     }
 
     private func line(omitting omitted: ArraySlice<Detail>) -> String {
-        let isViolated = self.board.violation != nil
+        let isViolated = self.liveState.violation != nil
         let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"
         let outcomes = "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)"
         let parts: [String?] = [
@@ -73,13 +73,13 @@ package struct RunProgress: Sendable, Equatable {
     }
 
     private var exits: String? {
-        let members = self.board.exitedMembers.sorted()
+        let members = self.liveState.exitedMembers.sorted()
         return members.isEmpty ? nil : "\(members.joined(separator: ", ")) exited"
     }
 
     /// Most waits are over before anybody could read them.
     private var wait: String? {
-        guard let wait = self.board.waits.last, self.now - wait.start >= 1_000_000_000 else {
+        guard let wait = self.liveState.waits.last, self.now - wait.start >= 1_000_000_000 else {
             return nil
         }
         return "waiting \(Self.seconds(self.now - wait.start)) for \(wait.subject)"
@@ -87,7 +87,9 @@ package struct RunProgress: Sendable, Equatable {
 
     private var timeAndPhase: String {
         let elapsed = Self.seconds(self.elapsed)
-        guard self.board.phase == .load else { return "\(elapsed) \(self.board.phase.rawValue)" }
+        guard self.liveState.phase == .load else {
+            return "\(elapsed) \(self.liveState.phase.rawValue)"
+        }
         guard !self.hasLoadEnded else { return "\(elapsed) finishing" }
         let length = Self.seconds(self.duration) + (self.mayLastLonger ? "+" : "")
         return "\(elapsed)/\(length) load"
@@ -95,8 +97,8 @@ package struct RunProgress: Sendable, Equatable {
 
     /// The active faults, and those whose injection is in progress: a power loss can take seconds.
     private var faults: String {
-        let active = self.board.active
-        let requested = self.board.injections.sorted { $0.key < $1.key }.map(\.value)
+        let active = self.liveState.active
+        let requested = self.liveState.injections.sorted { $0.key < $1.key }.map(\.value)
         let pending = requested.filter { !active.map(\.fault).contains($0) }
         let titles =
             active.map(\.title) + pending.map { "injecting \($0)" }
@@ -105,9 +107,9 @@ package struct RunProgress: Sendable, Equatable {
 
     private func leadership(withTerm: Bool) -> String? {
         guard self.hasLeaders else { return nil }
-        let leader = self.board.leader.isEmpty ? "no leader" : "leader \(self.board.leader)"
-        let isTermKnown = self.hasTerms && self.board.term > 0
-        return withTerm && isTermKnown ? "\(leader) term \(self.board.term)" : leader
+        let leader = self.liveState.leader.isEmpty ? "no leader" : "leader \(self.liveState.leader)"
+        let isTermKnown = self.hasTerms && self.liveState.term > 0
+        return withTerm && isTermKnown ? "\(leader) term \(self.liveState.term)" : leader
     }
 
     private static func seconds(_ nanoseconds: Int64) -> String {

@@ -22,8 +22,8 @@ extension LineProcess {
     }
 
     /// The last line of its error output as the end of a sentence; empty if there is none.
-    static func lastWords(inLog path: String) async -> String {
-        let words = (try? await LastWords.spoken(logAt: path)) ?? ""
+    static func exitReason(inLog path: String) async -> String {
+        let words = (try? await ExitReason.spoken(logAt: path)) ?? ""
         return words.isEmpty ? "" : "; its error output ends with: \(words)"
     }
 }

@@ -107,7 +107,7 @@ package struct OwnChecker: Sendable {
         }
         try Task.checkCancellation()
         guard let failure else { return (output.properties, nil) }
-        return (output.properties, failure + (await LineProcess.lastWords(inLog: logPath)))
+        return (output.properties, failure + (await LineProcess.exitReason(inLog: logPath)))
     }
 
     /// Reads to the end of the process, or until the task is cancelled.

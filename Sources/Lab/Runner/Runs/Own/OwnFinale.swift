@@ -30,11 +30,11 @@ struct OwnFinale {
 
     func run(awaitingMembers catchUp: FinalCatchUp?) async throws {
         // The checker must see these writes in the final answers.
-        if !self.session.board.endsEarly { await self.proveProgress() }
+        if !self.session.liveState.endsEarly { await self.proveProgress() }
         try await catchUp?.run()
         await self.sendFinalRequests()
         // Before the final requests, so many writes could hide a lost one.
-        if !self.session.board.endsEarly, self.session.hasRecovered {
+        if !self.session.liveState.endsEarly, self.session.hasRecovered {
             await self.repeatPendingKinds()
         }
         for client in self.clients { await client.shutdown() }
@@ -43,8 +43,8 @@ struct OwnFinale {
 
     private func sendFinalRequests() async {
         let requests = self.generator.workload.final
-        let wait = self.session.board.beginWait(for: "the final requests")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "the final requests")
+        defer { self.session.liveState.end(wait) }
         if !requests.isEmpty { try? await Task.sleep(for: RunFinale.replicationTime) }
         for request in requests {
             // No finding counts without this answer, so the other requests would only take time.
@@ -73,8 +73,8 @@ struct OwnFinale {
         let kinds = self.session.recorder.inspect { RequestRecovery(of: $0).pending }
         var pending = Set(kinds.map(\.name))
         var failing = Set(kinds.filter(\.hasFailed).map(\.name))
-        let wait = self.session.board.beginWait(for: "each kind of request to succeed")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "each kind of request to succeed")
+        defer { self.session.liveState.end(wait) }
         let clock = self.session.recorder.clock
         let deadline = clock.now + RunFinale.settlingMax
         var count = 0
@@ -96,7 +96,7 @@ struct OwnFinale {
     ///
     /// A member gets the whole time if it must answer, or while no member has answered.
     private func send(_ request: OwnRequest) async -> Bool {
-        let faults = self.session.board.snapshot.faults
+        let faults = self.session.liveState.snapshot.faults
         let due = self.session.recorder.inspect {
             $0.membersDueToAnswer(request.isReadOnly ? .read : .write)
         }.filter { !faults.haveDamaged($0, at: .max) }

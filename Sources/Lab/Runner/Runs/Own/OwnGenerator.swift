@@ -18,7 +18,7 @@ package actor OwnGenerator {
     nonisolated let seed: UInt64
     private let logPath: String
     private let recorder: RunRecorder
-    private let board: RunBoard
+    private let liveState: LiveRunState
     private var process: LineProcess?
     /// The latest exchange; each waits for the one before it.
     private var turn: Task<OwnRequest?, Never>?
@@ -35,14 +35,14 @@ package actor OwnGenerator {
         seed: UInt64,
         in directory: RunDirectory,
         recorder: RunRecorder,
-        board: RunBoard
+        liveState: LiveRunState
     ) {
         self.workload = workload
         // Every language has integers of 31 bits.
         self.seed = seed >> 33
         self.logPath = directory.file("logs/generator.log")
         self.recorder = recorder
-        self.board = board
+        self.liveState = liveState
         self.pendingFirst = workload.first[...]
     }
 
@@ -115,7 +115,7 @@ package actor OwnGenerator {
         case LineProcess.Failure.timeout:
             return "printed no request for \(limit.components.seconds) s"
         case LineProcess.Failure.exit:
-            let words = await LineProcess.lastWords(inLog: self.logPath)
+            let words = await LineProcess.exitReason(inLog: self.logPath)
             let status = self.process?.exitStatus.map { " with \($0)" } ?? ""
             return "ended\(status) before the run did\(words)"
         case LineProcess.Failure.longLine:
@@ -132,7 +132,7 @@ package actor OwnGenerator {
         self.failure = words
         self.end()
         self.recorder.doubt(.generator, "The generator \(words).")
-        self.board.stopLoad()
+        self.liveState.stopLoad()
     }
 }
 

@@ -31,7 +31,7 @@ struct OwnProbe: Sendable {
 
     /// The error that shows that the member does not serve such requests; nil also if the generator has failed.
     func error(of wanted: OperationClass) async -> String? {
-        let isLoading = self.session.board.snapshot.phase == .load
+        let isLoading = self.session.liveState.snapshot.phase == .load
         return isLoading ? await self.watchLoad(for: wanted) : await self.send(until: wanted)
     }
 
@@ -72,9 +72,9 @@ struct OwnProbe: Sendable {
                 }
                 return !own.isEmpty
             }
-            return isSeen || self.session.board.endsEarly
+            return isSeen || self.session.liveState.endsEarly
         }
-        return self.session.board.endsEarly ? nil : error
+        return self.session.liveState.endsEarly ? nil : error
     }
 }
 

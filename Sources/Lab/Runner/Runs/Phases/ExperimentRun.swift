@@ -73,7 +73,7 @@ package struct ExperimentRun: Sendable {
             try await self.runChecker()
         }
         do {
-            try self.plan.writeAdvisedFile(with: report.assessment.review?.edits ?? [])
+            try self.plan.writeAdvisedFile(with: report.overview.review?.edits ?? [])
         } catch {
             self.printer.say("warning: advised.yaml could not be written: \(error)")
         }

@@ -28,8 +28,8 @@ struct FaultHealer: Sendable {
     /// - Returns: Whether the lab has undone everything, so that recovery is up to the store.
     @discardableResult
     func healAll() async -> Bool {
-        let wait = self.session.board.beginWait(for: "the faults to heal")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "the faults to heal")
+        defer { self.session.liveState.end(wait) }
         do {
             _ = try await self.client.send(.heal(id: nil))
             try await self.awaitReplacements()
@@ -65,8 +65,10 @@ struct FaultHealer: Sendable {
     func restartFencedMembers() async -> Bool {
         let fenced = self.session.recorder.inspect { UnplannedExit.fencedMembers(in: $0) }
         guard !fenced.isEmpty else { return true }
-        let wait = self.session.board.beginWait(for: "\(fenced.joined(separator: ", ")) to return")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(
+            for: "\(fenced.joined(separator: ", ")) to return"
+        )
+        defer { self.session.liveState.end(wait) }
         do {
             let status = try await self.client.status()
             let down = fenced.filter { [.stopped, .failed].contains(status[$0]?.process.state) }

@@ -19,7 +19,7 @@ struct FinalCatchUp: Sendable {
     func run() async throws {
         let cluster = self.supervision.roster.access.cluster
         guard let maintenance = cluster.maintenance, maintenance[.caughtUp] != nil,
-            self.session.hasRecovered, !self.session.board.endsEarly
+            self.session.hasRecovered, !self.session.liveState.endsEarly
         else { return }
         let members = cluster.replicas.map(\.name).filter { !self.isDamaged($0) }
         let checks = members.map { member in
@@ -34,7 +34,7 @@ struct FinalCatchUp: Sendable {
         }
         try Task.checkCancellation()
         // A run that ends early has not given its members their time.
-        guard !self.session.board.endsEarly else { return }
+        guard !self.session.liveState.endsEarly else { return }
         let passed = zip(members, obstacles).filter { $1 == nil }.map(\.0)
         self.session.recorder.record(FinalCatchUpEvent(members: passed))
         for case (let member, let obstacle?) in zip(members, obstacles) {
@@ -48,13 +48,13 @@ struct FinalCatchUp: Sendable {
     }
 
     private func isDamaged(_ member: String) -> Bool {
-        self.session.board.snapshot.faults.haveDamaged(member, at: .max)
+        self.session.liveState.snapshot.faults.haveDamaged(member, at: .max)
     }
 
     /// The last error of the command; nil once it succeeds.
     private func obstacle(of member: String, within limit: Duration) async -> String? {
-        let wait = self.session.board.beginWait(for: "\(member) to catch up")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "\(member) to catch up")
+        defer { self.session.liveState.end(wait) }
         var obstacle: String?
         await pollUntil(within: limit, every: .milliseconds(500)) {
             do {
@@ -63,7 +63,7 @@ struct FinalCatchUp: Sendable {
             } catch {
                 obstacle = "\(error)"
             }
-            return obstacle == nil || self.session.board.endsEarly
+            return obstacle == nil || self.session.liveState.endsEarly
         }
         return obstacle
     }

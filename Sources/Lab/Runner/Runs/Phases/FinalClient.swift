@@ -14,7 +14,7 @@ final class FinalClient: Sendable {
 
     /// A client for each route of the target, except for members on lost hosts.
     static func all(of target: any LoadTarget, session: RunSession) -> [FinalClient] {
-        let lost = session.board.snapshot.lostMembers
+        let lost = session.liveState.snapshot.lostMembers
         let routes = (target.directRoutes + target.routes).filter { !lost.contains($0.name) }
         // An interim read of unknown outcome never frees its process.
         let used = session.recorder.inspect {

@@ -56,7 +56,7 @@ struct HashComparison: Sendable {
         guard let confirmed else { return false }
         if confirmed.entries.count > 1 { recorder.record(EarlyAgreement(of: confirmed)) }
         guard confirmed.agrees == false else { return false }
-        session.board.violated(confirmed.difference)
+        session.liveState.violated(confirmed.difference)
         return true
     }
 

@@ -82,17 +82,17 @@ actor InterimReads {
                 of: self.recorder.inspect(\.self),
                 interim: .init(step: step, start: start, time: round...clock.now)
             )
-            let board = self.session.board.snapshot
+            let liveState = self.session.liveState.snapshot
             // A fault may keep a replica behind, and the schedule wants the step to overlap it.
-            let mayDiffer = await self.hasActiveFault(on: board)
-            let lastFault = board.faults.compactMap(\.end).map { $0 - clock.origin }
+            let mayDiffer = await self.hasActiveFault(on: liveState)
+            let lastFault = liveState.faults.compactMap(\.end).map { $0 - clock.origin }
                 .reduce(mayDiffer ? clock.now : start, max)
             let agree = reads.doubt == nil && unread.isEmpty
             if reads.unconfirmed.count <= lossesMax, agree || mayDiffer { return }
 
             // A member that is still starting may have the only copy.
             let hasLeaderRead = readers.contains {
-                $0.name == board.leader && !silent.contains($0.name)
+                $0.name == liveState.leader && !silent.contains($0.name)
             }
             let hasAllReads = readers.count == clients.count && silent.isEmpty
             if round - lastFault >= RunFinale.settlingMax, hasLeaderRead || hasAllReads {
@@ -119,17 +119,17 @@ actor InterimReads {
         self.hasFailed = true
     }
 
-    /// The board learns of a fault only after its probes.
-    private func hasActiveFault(on board: RunBoard.Snapshot) async -> Bool {
+    /// The live state learns of a fault only after its probes.
+    private func hasActiveFault(on liveState: LiveRunState.Snapshot) async -> Bool {
         let status = try? await self.supervision.client.status()
-        return status?.activeFaults.isEmpty == false || board.faults.contains { $0.end == nil }
+        return status?.activeFaults.isEmpty == false || liveState.faults.contains { $0.end == nil }
     }
 
     /// The clients of the running members, without those on damaged files if there are others.
     private func usable(_ clients: [FinalClient]) async -> [FinalClient] {
         let status = try? await self.supervision.client.status()
         let running = clients.filter { status?[$0.name]?.process.state == .running }
-        let faults = self.session.board.snapshot.faults
+        let faults = self.session.liveState.snapshot.faults
         let intact = running.filter { !faults.haveDamaged($0.name, at: .max) }
         return intact.isEmpty ? running : intact
     }

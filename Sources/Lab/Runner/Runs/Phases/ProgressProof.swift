@@ -9,7 +9,7 @@ import Workloads
 
 /// The last requests of a run, which show that writes commit, watches deliver and leases expire.
 ///
-/// It only sends and waits. `ProgressChecker` and `RunCourse.unservedKeys` judge the recorded result.
+/// It only sends and waits. `ProgressChecker` and `RunAnalysis.unservedKeys` judge the recorded result.
 struct ProgressProof {
     private static let second: Int64 = 1_000_000_000
     private static let attempts = 10

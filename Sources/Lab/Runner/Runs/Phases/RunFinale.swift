@@ -45,8 +45,8 @@ struct RunFinale: Sendable {
             return failed
         }
         for reader in self.readers {
-            let wait = self.session.board.beginWait(for: "\(reader.name) to serve a read")
-            defer { self.session.board.end(wait) }
+            let wait = self.session.liveState.beginWait(for: "\(reader.name) to serve a read")
+            defer { self.session.liveState.end(wait) }
             var serves = false
             await pollUntil(
                 within: .nanoseconds(deadline - self.recorder.clock.now),
@@ -63,8 +63,8 @@ struct RunFinale: Sendable {
 
     /// Waits until a linearizable read succeeds through any member, or the time for it is over.
     func awaitAnyMember() async {
-        let wait = self.session.board.beginWait(for: "any member to serve a read")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "any member to serve a read")
+        defer { self.session.liveState.end(wait) }
         await pollUntil(within: .nanoseconds(self.recoveryMax), every: .milliseconds(50)) {
             for reader in self.readers where await reader.catchesUp() { return true }
             return false
@@ -78,9 +78,9 @@ struct RunFinale: Sendable {
         let silent = await self.readUntilSettled(attempts: needsOnlyOne ? 2 : 5)
         let serving = self.readers.filter { !silent.contains($0.name) }
         // Its writes come after the final reads, because they may overwrite the trace of a lost write.
-        if !self.session.board.endsEarly {
-            let wait = self.session.board.beginWait(for: "the last writes")
-            defer { self.session.board.end(wait) }
+        if !self.session.liveState.endsEarly {
+            let wait = self.session.liveState.beginWait(for: "the last writes")
+            defer { self.session.liveState.end(wait) }
             await ProgressProof(clients: serving, session: self.session).run(
                 of: self.readers.map(\.name),
                 needsOnlyOne: needsOnlyOne
@@ -91,14 +91,14 @@ struct RunFinale: Sendable {
 
     /// Repeats the final reads while a replica may only be behind, and returns the members without them.
     private func readUntilSettled(attempts: Int) async -> [String] {
-        let reads = self.session.board.beginWait(for: "the final reads")
+        let reads = self.session.liveState.beginWait(for: "the final reads")
         var silent = await self.readers.readEverything(
             label: History.finalLabel,
             attempts: attempts
         )
-        self.session.board.end(reads)
-        let wait = self.session.board.beginWait(for: "the members to catch up")
-        defer { self.session.board.end(wait) }
+        self.session.liveState.end(reads)
+        let wait = self.session.liveState.beginWait(for: "the members to catch up")
+        defer { self.session.liveState.end(wait) }
         let deadline = self.recorder.clock.now + Self.settlingMax
         var pause: Int64 = 250_000_000
         while self.recorder.clock.now < deadline {

@@ -126,7 +126,7 @@ struct RunPhases: Sendable {
 
     /// Nil unless operations have changed the members, all of those succeeded, and no other one aborted.
     private var memberListCheck: MembershipClient? {
-        let operations = self.session.board.snapshot.faults.filter(\.isOperation)
+        let operations = self.session.liveState.snapshot.faults.filter(\.isOperation)
         let changes = operations.filter {
             $0.fault.requirements.contains(.store(.membership)) || $0.fault.has(.startsEpoch)
         }
@@ -146,10 +146,10 @@ struct RunPhases: Sendable {
         session.enter(.recovery)
         let progress = Task { await session.showProgress(from: session.recorder.clock.now) }
         defer { progress.cancel() }
-        if session.board.snapshot.commands > 0 {
+        if session.liveState.snapshot.commands > 0 {
             // A fault from the board may be waiting for this heal, and must not land after the last one.
             await self.healer?.healAll()
-            while session.board.snapshot.commands > 0 {
+            while session.liveState.snapshot.commands > 0 {
                 try await Task.sleep(for: .milliseconds(20))
             }
         }
@@ -199,8 +199,8 @@ struct RunPhases: Sendable {
         let expectations = session.experiment.expectations
         let hasFreshReads = expectations.linearizable || expectations.isolation == .strict
         if !session.experiment.model.hasRevisions, !hasFreshReads {
-            let wait = session.board.beginWait(for: "the members to catch up")
-            defer { session.board.end(wait) }
+            let wait = session.liveState.beginWait(for: "the members to catch up")
+            defer { session.liveState.end(wait) }
             try await Task.sleep(for: RunFinale.replicationTime)
         }
 
@@ -215,8 +215,8 @@ struct RunPhases: Sendable {
         // It follows the last writes, so a member that has stopped replicating is behind by now.
         try await catchUp?.run()
         if session.experiment.expectations.agreement, !session.lacks.contains(.hashes) {
-            let wait = session.board.beginWait(for: "the members' hashes")
-            defer { session.board.end(wait) }
+            let wait = session.liveState.beginWait(for: "the members' hashes")
+            defer { session.liveState.end(wait) }
             await (members ?? finale).compareMembers()
         }
         try Task.checkCancellation()

@@ -59,7 +59,7 @@ package final class RunSession: Sendable {
     package let recorder: RunRecorder
     /// Nil unless the workload is the user's own.
     let generator: OwnGenerator?
-    package let board = RunBoard()
+    package let liveState = LiveRunState()
     package let printer = ProgressPrinter()
 
     /// Writes the resolved experiment and the history's header.
@@ -125,13 +125,14 @@ package final class RunSession: Sendable {
             workload: workload,
             hasForeignWrites: facts.prefix != nil
         )
-        self.generator = experiment.own.map { [recorder = self.recorder, board = self.board] in
+        self.generator = experiment.own.map {
+            [recorder = self.recorder, liveState = self.liveState] in
             OwnGenerator(
                 $0,
                 seed: script.workloadSeed,
                 in: directory,
                 recorder: recorder,
-                board: board
+                liveState: liveState
             )
         }
         for event in script.unsupported { self.recorder.record(event) }
@@ -225,7 +226,7 @@ package final class RunSession: Sendable {
         ]
         defer { for task in watching { task.cancel() } }
         await withDiscardingTaskGroup { group in
-            group.addTask { await load.run(from: start, to: end, board: self.board) }
+            group.addTask { await load.run(from: start, to: end, liveState: self.liveState) }
             group.addTask { await schedule?.run(from: start) }
         }
         self.recorder.record(LoadEndEvent(), at: min(end, self.recorder.clock.now))
@@ -249,15 +250,15 @@ package final class RunSession: Sendable {
             return history.hasEvents(of: begun) ? history : nil
         }
         do {
-            let violation = try await sweeper.run { time, _ in self.board.checked(until: time) }
+            let violation = try await sweeper.run { time, _ in self.liveState.checked(until: time) }
             guard let violation else { return }
-            self.board.violated(violation)
+            self.liveState.violated(violation)
             let sentence = "the load stops because of a violation: \(violation.sentence)"
             self.recorder.note(sentence)
             self.printer.say("load stopped at the first violation")
         } catch {
             guard !Task.isCancelled else { return }
-            self.board.stopChecking("\(error)")
+            self.liveState.stopChecking("\(error)")
             let sentence = "the online check stopped: \(error)"
             self.recorder.note(sentence)
         }
@@ -274,7 +275,7 @@ package final class RunSession: Sendable {
 
     /// The time for a final request of an own workload; nil in any other phase, or without a recovery.
     var finalTimeout: Duration? {
-        guard self.board.snapshot.phase == .final, self.hasRecovered else { return nil }
+        guard self.liveState.snapshot.phase == .final, self.hasRecovered else { return nil }
         return self.experiment.own?.finalTimeout
     }
 
@@ -286,7 +287,7 @@ package final class RunSession: Sendable {
     }
 
     package func enter(_ phase: RunPhase) {
-        self.board.enter(phase)
+        self.liveState.enter(phase)
         self.recorder.record(phase)
     }
 
@@ -295,7 +296,7 @@ package final class RunSession: Sendable {
         for subject: String,
         _ body: () async throws -> Result
     ) async rethrows -> Result {
-        let wait = self.board.beginWait(for: subject)
+        let wait = self.liveState.beginWait(for: subject)
         let start = self.recorder.clock.now
         let progress = Task {
             try await Task.sleep(for: .seconds(2))
@@ -304,7 +305,7 @@ package final class RunSession: Sendable {
         defer {
             progress.cancel()
             self.printer.clear()
-            self.board.end(wait)
+            self.liveState.end(wait)
         }
         return try await body()
     }
@@ -321,19 +322,19 @@ package final class RunSession: Sendable {
                 elapsed: now - start,
                 duration: max(
                     now - start,
-                    self.experiment.duration + self.board.snapshot.overrun
+                    self.experiment.duration + self.liveState.snapshot.overrun
                 ),
                 operationsPerSecond: Double(ended) * 1e9 / Double(max(1, now - time)),
                 counts: counts,
-                board: self.board.snapshot
+                liveState: self.liveState.snapshot
             )
             progress.now = MonotonicClock.now()
             progress.mayLastLonger = self.experiment.extendsLoad
-            progress.hasLoadEnded = now > loadEnd || self.board.isLoadOver
-            progress.hasRequests = self.experiment.hasWorkload && progress.board.phase != .setup
+            progress.hasLoadEnded = now > loadEnd || self.liveState.isLoadOver
+            progress.hasRequests = self.experiment.hasWorkload && progress.liveState.phase != .setup
             progress.isChecking =
-                self.experiment.model.hasRevisions && progress.board.checkProblem == nil
-                && progress.board.phase != .setup
+                self.experiment.model.hasRevisions && progress.liveState.checkProblem == nil
+                && progress.liveState.phase != .setup
             progress.hasLeaders = !self.lacks.contains(.leader)
             progress.hasTerms = self.recorder.inspect(\.subject.hasTerms)
             self.printer.show(progress)

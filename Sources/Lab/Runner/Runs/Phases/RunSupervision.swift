@@ -45,7 +45,7 @@ package final class RunSupervision: Sendable {
         self.following = Task {
             await events.follow(directory.client, mayEnd: status != nil)
             // The next cluster on these ports must not get the load.
-            session.board.stopLoad()
+            session.liveState.stopLoad()
         }
     }
 
@@ -119,7 +119,7 @@ package final class RunSupervision: Sendable {
                 exitCode: 64
             )
         }
-        self.session.board.leads(status.leader, term: status.reportedTerm ?? 0)
+        self.session.liveState.leads(status.leader, term: status.reportedTerm ?? 0)
         // A leader that was elected before the run began to listen has no event.
         if !status.leader.isEmpty,
             self.session.recorder.inspect({ $0.events(of: LeaderEvent.self).isEmpty })
@@ -180,7 +180,7 @@ package final class RunSupervision: Sendable {
 
     /// A step reaches the history only with its result, which an interrupted run does not await.
     func recordStepsInProgress() async {
-        let recorded = self.session.board.snapshot.faults.map(\.id)
+        let recorded = self.session.liveState.snapshot.faults.map(\.id)
         for var record in (try? await self.client.status())?.activeFaults ?? []
         where !recorded.contains(record.id) {
             record.probes.append(

@@ -53,7 +53,7 @@ final class ScheduleRunner: Sendable {
     }
 
     private var recorder: RunRecorder { self.session.recorder }
-    private var board: RunBoard { self.session.board }
+    private var liveState: LiveRunState { self.session.liveState }
 
     /// Does every fault of the schedule, `start` being its time zero on the run's clock.
     func run(from start: Int64) async {
@@ -92,7 +92,7 @@ final class ScheduleRunner: Sendable {
         _ = await self.waits(
             until: max(start + self.duration, self.recorder.clock.now + Self.finalLoad)
         )
-        self.board.finishSchedule()
+        self.liveState.finishSchedule()
     }
 
     private func noteDelay(
@@ -124,7 +124,7 @@ final class ScheduleRunner: Sendable {
             return false
         }
         guard let (member, watcher) = match else {
-            guard !self.board.endsEarly, !Task.isCancelled else { return }
+            guard !self.liveState.endsEarly, !Task.isCancelled else { return }
             guard !step.isOptional else {
                 return self.skip(
                     step,
@@ -161,7 +161,7 @@ final class ScheduleRunner: Sendable {
 
     /// Keeps the planned pause between the recovery from one step and the start of the next.
     private func runInSequence(from start: Int64) async {
-        defer { self.board.finishSchedule() }
+        defer { self.liveState.finishSchedule() }
         var overrun: Int64 = 0
         for (index, step) in self.schedule.steps.enumerated() {
             guard await self.waits(until: start + overrun + step.at) else { return }
@@ -176,7 +176,7 @@ final class ScheduleRunner: Sendable {
                 }
             }
             guard await self.awaitRecovery() else {
-                if !self.board.endsEarly, !Task.isCancelled {
+                if !self.liveState.endsEarly, !Task.isCancelled {
                     self.session.doubt(
                         .noRecovery,
                         "The lab saw no recovery from \"\(step.fault)\"."
@@ -187,14 +187,14 @@ final class ScheduleRunner: Sendable {
             }
             guard isTakenOver, await self.holders.awaitTakeovers() else {
                 // The verdict's own check says what is missing.
-                if !self.board.endsEarly, !Task.isCancelled { self.leaveOutSteps(after: index) }
+                if !self.liveState.endsEarly, !Task.isCancelled { self.leaveOutSteps(after: index) }
                 return
             }
             if step.fault.runsToCompletion || step.duration != nil {
                 await ClusterAudit.run(under: self.supervision, isFinal: false)
             }
             overrun = self.recorder.clock.now - start - (step.end ?? step.at)
-            self.board.note(overrun: overrun)
+            self.liveState.note(overrun: overrun)
         }
         _ = await self.waits(until: start + overrun + self.session.experiment.duration)
     }
@@ -240,7 +240,7 @@ final class ScheduleRunner: Sendable {
     /// Waits for a moment of the run's clock; false when the faults end before.
     private func waits(until due: Int64) async -> Bool {
         let clock = self.recorder.clock
-        while !self.board.endsEarly {
+        while !self.liveState.endsEarly {
             let now = clock.now
             if now >= due { return !Task.isCancelled }
             let next = min(due, now + Self.napMax)
@@ -256,7 +256,7 @@ final class ScheduleRunner: Sendable {
             within: .nanoseconds(deadline - self.recorder.clock.now),
             every: .milliseconds(10)
         ) {
-            guard !self.board.endsEarly, !Task.isCancelled else { return true }
+            guard !self.liveState.endsEarly, !Task.isCancelled else { return true }
             holds = await condition()
             return holds
         }
@@ -269,7 +269,7 @@ final class ScheduleRunner: Sendable {
             self.session.experiment.extendsLoad && self.schedule.steps[index].fault.runsToCompletion
         let end = extendsLoad ? Int64.max / 2 : start + self.duration
         if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
-        guard !self.board.endsEarly, !Task.isCancelled else { return false }
+        guard !self.liveState.endsEarly, !Task.isCancelled else { return false }
         self.queue.noteMiss(of: index)
         return false
     }
@@ -296,12 +296,12 @@ final class ScheduleRunner: Sendable {
         let begin = self.recorder.clock.now
         var isLed = false
         let isDue = await self.waits(until: begin + limit) {
-            isLed = !self.board.snapshot.leader.isEmpty
+            isLed = !self.liveState.snapshot.leader.isEmpty
             return isLed && self.queue.tryToEnter(index) == nil
         }
-        // If the board still shows a leader that is gone, the supervisor skips the fault.
+        // If the live state still shows a leader that is gone, the supervisor skips the fault.
         if isDue { return true }
-        guard !self.board.endsEarly, !Task.isCancelled else { return false }
+        guard !self.liveState.endsEarly, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
         self.skip(
@@ -360,7 +360,7 @@ final class ScheduleRunner: Sendable {
         {
             return nil
         }
-        let earlier = self.board.snapshot.faults.map(\.id).max() ?? 0
+        let earlier = self.liveState.snapshot.faults.map(\.id).max() ?? 0
         var fault = trigger.map(step.fault.triggered(by:)) ?? step.fault
         let mayBeSkipped = step.mayBeSkipped(isAudited: self.session.experiment.isAudited)
         var since: Int64?
@@ -384,8 +384,8 @@ final class ScheduleRunner: Sendable {
                 origin: step.origin,
                 isOptional: mayBeSkipped
             )
-            self.board.note(injection: fault, ofStep: index)
-            defer { self.board.note(injection: nil, ofStep: index) }
+            self.liveState.note(injection: fault, ofStep: index)
+            defer { self.liveState.note(injection: nil, ofStep: index) }
             let response = try await self.client.send(request)
             if case .skipped(let reason) = response {
                 self.skip(step, .inapplicable, because: "it could not apply (\(reason))")
@@ -394,7 +394,7 @@ final class ScheduleRunner: Sendable {
             self.queue.note(record, of: index)
             await self.events.take(record)
             if step.isDuringFaults == true,
-                !record.beganUnderFault(among: self.board.snapshot.faults)
+                !record.beganUnderFault(among: self.liveState.snapshot.faults)
             {
                 self.session.note("\"\(step.fault)\" began while no fault was active")
             }
@@ -464,7 +464,7 @@ final class ScheduleRunner: Sendable {
             return
         }
         if let record,
-            self.board.snapshot.faults.allSatisfy({
+            self.liveState.snapshot.faults.allSatisfy({
                 $0.id == record.id || $0.end ?? .max <= record.requestedStart
             })
         {
@@ -476,7 +476,7 @@ final class ScheduleRunner: Sendable {
                 )
             )
         }
-        self.board.stopLoad()
+        self.liveState.stopLoad()
     }
 
     private func doubt(_ step: ScheduledFault, _ error: any Error) {

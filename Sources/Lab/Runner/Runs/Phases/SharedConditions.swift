@@ -48,7 +48,7 @@ final class SharedConditions: Sendable {
         var watcher = watcher
         while true {
             try? await Task.sleep(for: Self.interval)
-            let isOver = self.session.board.endsEarly || self.session.recorder.clock.now >= end
+            let isOver = self.session.liveState.endsEarly || self.session.recorder.clock.now >= end
             let waiting: Listeners = self.listeners.withLock { listeners in
                 let waiting = listeners[condition] ?? [:]
                 if isOver || waiting.isEmpty { listeners[condition] = nil }

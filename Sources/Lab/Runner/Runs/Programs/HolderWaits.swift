@@ -31,7 +31,7 @@ struct HolderWaits: Sendable {
             await self.wait(within: limit.nanoseconds) { $0.election?.hasKey == true }
         }
         try Task.checkCancellation()
-        guard !self.session.board.endsEarly, let election = self.journal.holders.election else {
+        guard !self.session.liveState.endsEarly, let election = self.journal.holders.election else {
             return
         }
         if let doubt = election.doubt {
@@ -71,7 +71,7 @@ struct HolderWaits: Sendable {
         let lease = min(Self.leaseMax, self.journal.holders.election?.lease ?? 0)
         let end = start + max(ScheduledFault.leaseTimeMin, lease + ObservedElection.leaseMargin)
         await pollUntil(within: .nanoseconds(end - self.session.recorder.clock.now)) {
-            self.session.board.endsEarly
+            self.session.liveState.endsEarly
         }
         return await self.awaitEnd { $0.open.filter(\.isDue) }
     }
@@ -98,7 +98,7 @@ struct HolderWaits: Sendable {
         }
         self.journal.noteMissedTakeover()
         // Otherwise the verdict's own check says more.
-        if open.waited <= allowed, !self.journal.haveAllExited, !self.session.board.endsEarly,
+        if open.waited <= allowed, !self.journal.haveAllExited, !self.session.liveState.endsEarly,
             !Task.isCancelled
         {
             self.session.doubt(.noRecovery, "The lab saw no takeover after \(open.fault.title).")
@@ -109,14 +109,14 @@ struct HolderWaits: Sendable {
     /// It also ends with the load, and when all instances have exited for good.
     private func wait(within limit: Int64, for condition: (ProgramHolders) -> Bool) async {
         guard !condition(self.journal.holders) else { return }
-        let wait = self.session.board.beginWait(for: "the program's holder")
-        defer { self.session.board.end(wait) }
+        let wait = self.session.liveState.beginWait(for: "the program's holder")
+        defer { self.session.liveState.end(wait) }
         await pollUntil(within: .nanoseconds(limit), every: .milliseconds(100)) {
             let start = ContinuousClock.now
             if condition(self.journal.holders) { return true }
             // The events of a busy lock take long to go through.
             try? await Task.sleep(for: (.now - start) * 10)
-            return self.session.board.endsEarly || self.journal.haveAllExited
+            return self.session.liveState.endsEarly || self.journal.haveAllExited
         }
     }
 }

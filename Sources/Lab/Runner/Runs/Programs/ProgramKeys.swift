@@ -83,7 +83,7 @@ actor ProgramKeys {
             let isCurrent =
                 self.rounds > round + 1 && self.states.values.allSatisfy { $0.state != .unknown }
             return self.isOver || state.statements.isEmpty || isCurrent && state.open.isEmpty
-                || self.session.board.endsEarly
+                || self.session.liveState.endsEarly
         }
         self.stopReading()
     }
@@ -169,7 +169,7 @@ actor ProgramKeys {
                 ConvergenceCheck($0, faults: $0.faults, limit: self.limit, now: now).isViolated
             })
         else { return }
-        self.session.board.violated(
+        self.session.liveState.violated(
             Violation(name: "convergence", sentence: "A program did not follow its key.")
         )
     }

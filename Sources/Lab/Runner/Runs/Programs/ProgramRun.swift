@@ -66,7 +66,7 @@ struct ProgramRun: Sendable {
         for program in self.programs {
             guard let wait = program.wait else { continue }
             for name in program.names
-            where await !self.isOver(name) && !self.session.board.endsEarly {
+            where await !self.isOver(name) && !self.session.liveState.endsEarly {
                 self.session.printer.say(
                     "waiting up to \(SpanText.print(wait)) for \(name) to exit"
                 )
@@ -80,7 +80,7 @@ struct ProgramRun: Sendable {
                 self.journal.recordOverdue(name, after: SpanText.print(wait))
             }
         }
-        for name in self.programs.flatMap(\.names) where !self.session.board.endsEarly {
+        for name in self.programs.flatMap(\.names) where !self.session.liveState.endsEarly {
             if await pollUntil(
                 within: Self.stableTime * 3,
                 every: .milliseconds(100),

@@ -92,7 +92,7 @@ final class ServiceJournal: Sendable {
             lines,
             election: self.session.experiment.election,
             changes: changes,
-            faults: self.session.board.snapshot.faults.map { $0.counted(from: clock.origin) },
+            faults: self.session.liveState.snapshot.faults.map { $0.counted(from: clock.origin) },
             until: clock.now
         )
     }
@@ -194,7 +194,7 @@ final class ServiceJournal: Sendable {
         let name = event.instance
         guard self.instances.contains(name) else {
             if [.exited, .restarting].contains(event.kind),
-                event.number != 0 || self.session.board.snapshot.loadStart != nil
+                event.number != 0 || self.session.liveState.snapshot.loadStart != nil
             {
                 self.session.recorder.doubt(
                     .environment,
@@ -233,7 +233,7 @@ final class ServiceJournal: Sendable {
             }
         }
         if event.violates(exitStatus: expected) {
-            self.session.board.violated(
+            self.session.liveState.violated(
                 Violation(.exitStatus, sentence: "\(name) failed.")
             )
         }

@@ -26,7 +26,7 @@ final class LogMatcher: Sendable {
         let matcher = LogMatcher(session, in: directory)
         if let matcher {
             // Lines that are still unread when the load begins would count as the load's.
-            session.board.beforeLoad { matcher.search.withLock { $0.read() } }
+            session.liveState.beforeLoad { matcher.search.withLock { $0.read() } }
             DetachedThread.start { matcher.run() }
         }
         try await RunSession.doing(body) { _ in await matcher?.finish() }

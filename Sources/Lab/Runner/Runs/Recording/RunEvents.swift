@@ -7,10 +7,10 @@ import Launchers
 import Supervision
 import Verdicts
 
-/// Writes what the supervisor tells into a run's history, and keeps the board up to date.
+/// Writes what the supervisor tells into a run's history, and keeps its live state up to date.
 actor RunEvents {
     private let recorder: RunRecorder
-    private let board: RunBoard
+    private let liveState: LiveRunState
     private let printer: ProgressPrinter
     private let roster: RunRoster
     nonisolated let services: ServiceJournal
@@ -33,7 +33,7 @@ actor RunEvents {
     init(_ session: RunSession, roster: RunRoster) {
         self.roster = roster
         self.recorder = session.recorder
-        self.board = session.board
+        self.liveState = session.liveState
         self.printer = session.printer
         self.services = ServiceJournal(session)
         self.components = ComponentJournal(
@@ -58,7 +58,7 @@ actor RunEvents {
         if !mayEnd {
             self.recorder.doubt(.labFailure, "The cluster's supervisor ended during the run.")
         }
-        self.board.loseSupervisor()
+        self.liveState.loseSupervisor()
     }
 
     /// From now on it records nothing, and only follows the members' exits for their crashes.
@@ -76,7 +76,7 @@ actor RunEvents {
             self.components.take(event)
         case .service(let event): self.services.take(event)
         case .leader(let change):
-            self.board.leads(change.member, term: change.reportedTerm ?? 0)
+            self.liveState.leads(change.member, term: change.reportedTerm ?? 0)
             self.recorder.record(
                 LeaderEvent(
                     member: change.member,
@@ -143,8 +143,8 @@ actor RunEvents {
         guard !self.digests.hasDifference else { return }
         self.digests.take(digest, at: time)
         guard let violation = self.recorder.inspect(self.digests.violation) else { return }
-        self.board.violated(violation)
-        guard self.board.snapshot.phase == .load else { return }
+        self.liveState.violated(violation)
+        guard self.liveState.snapshot.phase == .load else { return }
         self.recorder.note("the load stops because of a violation: \(violation.sentence)")
         self.printer.say("load stopped at the first violation")
     }
@@ -229,7 +229,7 @@ actor RunEvents {
         // What a member says about itself is in its log; here it would drown the rest.
         guard let state = MemberStateEvent.State(rawValue: event.kind.rawValue) else { return }
         self.lives.take(event)
-        if event.kind == .unreachable { self.board.lose(event.member) }
+        if event.kind == .unreachable { self.liveState.lose(event.member) }
         if event.kind == .unreachable, let detail = event.detail,
             self.losses.insert(detail).inserted
         {
@@ -245,7 +245,7 @@ actor RunEvents {
         change.exitStatus = event.exitStatus
         if state == .exited { change.sender = self.lives.senderOfExit(of: event.member) }
         self.recorder.record(change, at: event.time - self.recorder.clock.origin)
-        if state == .started { self.board.noteStart(of: event.member) }
+        if state == .started { self.liveState.noteStart(of: event.member) }
         if state == .exited, change.sender == nil { self.announceExit(event) }
     }
 
@@ -253,10 +253,12 @@ actor RunEvents {
     private func announceExit(_ event: MemberEvent) {
         let status = event.exitStatus.flatMap { $0 == 0 ? nil : "status \($0)" }
         guard let cause = event.signal.map({ "signal \($0)" }) ?? status else { return }
-        self.board.noteExit(of: event.member)
+        self.liveState.noteExit(of: event.member)
         self.failures[event.member, default: 0] += 1
         // A member in a crash loop would fill the terminal.
-        guard self.failures[event.member] == 1, self.board.snapshot.phase != .setup else { return }
+        guard self.failures[event.member] == 1, self.liveState.snapshot.phase != .setup else {
+            return
+        }
         let time = self.recorder.inspect(\.clock).moment(event.time - self.recorder.clock.origin)
         self.printer.say("\(event.member) exited by itself with \(cause) at \(time)")
     }
@@ -283,7 +285,7 @@ actor RunEvents {
     func take(_ record: FaultRecord) {
         guard self.recorded[record.id] != record else { return }
         self.recorded[record.id] = record
-        self.board.fault(record)
+        self.liveState.fault(record)
         let origin = self.recorder.clock.origin
         if let file = record.fault.backupFile, record.outcome == .effective {
             self.backupTimes[file] = record.start - origin

@@ -18,8 +18,8 @@ package struct RunSweeper: Sendable {
     private let expectations: Expectations
     private let isOnlyCheck: Bool
     private let confirmed: Confirmation
-    private var judgementDue = ContinuousClock.now
-    /// The first open question of the last judgement of the whole history.
+    private var evaluationDue = ContinuousClock.now
+    /// The first open question of the last evaluation of the whole history.
     package private(set) var doubt: Undecided?
 
     /// With `isOnlyCheck` no verdict follows, so the whole history is judged as often as its cost allows.
@@ -54,8 +54,8 @@ package struct RunSweeper: Sendable {
                 return (check, violation)
             }
             due = Self.pace.due(afterWorkFrom: begin)
-            // The judgement adds the circumstances of a violation.
-            let judges = violation == nil ? .now >= self.judgementDue : self.isOnlyCheck
+            // The evaluation adds the circumstances of a violation.
+            let judges = violation == nil ? .now >= self.evaluationDue : self.isOnlyCheck
             if judges { violation = await self.judge(history) ?? violation }
             if !self.isOnlyCheck {
                 checkedCount = self.check.orderedCount
@@ -84,9 +84,9 @@ package struct RunSweeper: Sendable {
     }
 
     private mutating func judge(_ history: History) async -> Violation? {
-        guard self.isOnlyCheck || self.check.needsJudgement(history) else { return nil }
+        guard self.isOnlyCheck || self.check.needsEvaluation(history) else { return nil }
         let (outcome, due) = await Self.pace.paced { [check = self.check] in check.judge(history) }
-        self.judgementDue = due
+        self.evaluationDue = due
         self.doubt = outcome.undecided.first
         return outcome.violations.first
     }

@@ -133,7 +133,7 @@ actor SystemClient: ValueClient {
     private func extendTimeout(after message: ValueMessage, took time: Duration) {
         guard time > self.timeout * 0.9, self.timeout < .seconds(30), self.session.generator == nil,
             !message.steps.contains(where: \.verb.isWrite),
-            self.session.board.snapshot.phase == .final
+            self.session.liveState.snapshot.phase == .final
         else { return }
         self.timeout *= 2
     }
@@ -199,7 +199,7 @@ actor SystemClient: ValueClient {
 
     /// A defect during the load makes the run Inconclusive.
     private func noteDefect(_ words: String) {
-        if !self.hasDoubted, self.session.board.snapshot.loadStart != nil {
+        if !self.hasDoubted, self.session.liveState.snapshot.loadStart != nil {
             self.hasDoubted = true
             self.session.recorder.doubt(.environment, "The client \(words)")
         }

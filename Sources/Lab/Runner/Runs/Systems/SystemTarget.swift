@@ -133,7 +133,7 @@ struct SystemTarget: LoadTarget {
     ) async throws -> String? {
         let obstacle = try await self.awaitService()
         var failed: [String] = []
-        let faults = session.board.snapshot.faults
+        let faults = session.liveState.snapshot.faults
         for member in self.cluster.members where !faults.haveDamaged(member.name, at: .max) {
             guard await hasFailed(member.name) else { continue }
             failed.append(member.name)
@@ -155,7 +155,7 @@ struct SystemTarget: LoadTarget {
                 ($0, history.membersServingTogether($0), history.addedMembers(dueToServe: $0))
             }
         }
-        let faults = session.board.snapshot.faults
+        let faults = session.liveState.snapshot.faults
         let deadline = ContinuousClock.now + self.recoveryLimit
         for member in self.probedMembers where !faults.haveDamaged(member.name, at: .max) {
             let client = self.client(nil, of: member)
@@ -163,8 +163,8 @@ struct SystemTarget: LoadTarget {
             for (wanted, members, added) in duties where members.union(added).contains(member.name)
             {
                 let past = added.contains(member.name) ? "was added" : "served before the faults"
-                let wait = session.board.beginWait(for: "\(member.name) to serve a \(wanted)")
-                defer { session.board.end(wait) }
+                let wait = session.liveState.beginWait(for: "\(member.name) to serve a \(wanted)")
+                defer { session.liveState.end(wait) }
                 while let error = await self.probe(wanted, through: client, of: member) {
                     guard ContinuousClock.now < deadline else {
                         return
@@ -218,11 +218,11 @@ struct SystemTarget: LoadTarget {
         let members = self.probedMembers
         let clients = members.map { self.client(nil, of: $0) }
         defer { Task { for client in clients { await client.shutdown() } } }
-        let isBeforeLoad = self.supervision.session.board.snapshot.loadStart == nil
-        let board = self.supervision.session.board
+        let isBeforeLoad = self.supervision.session.liveState.snapshot.loadStart == nil
+        let liveState = self.supervision.session.liveState
         let hasRoles = self.system.groups.contains(where: \.hasRoles)
-        let wait = board.beginWait(for: hasRoles ? "settled roles and a write" : "a write")
-        defer { board.end(wait) }
+        let wait = liveState.beginWait(for: hasRoles ? "settled roles and a write" : "a write")
+        defer { liveState.end(wait) }
         var problem: String?
         var noteTime: ContinuousClock.Instant? = .now + Self.silenceMax
         try await pollUntil(within: self.recoveryLimit, every: .milliseconds(200)) {

@@ -56,7 +56,7 @@ struct StandaloneStore {
             try Task.checkCancellation()
             guard let revision else {
                 throw ControlError(
-                    "\(self.member.name) does not start by itself: \(self.cluster.quotable(LastWords.of(logAt: log)))"
+                    "\(self.member.name) does not start by itself: \(self.cluster.quotable(ExitReason.of(logAt: log)))"
                 )
             }
             let result = try await body(client, revision)

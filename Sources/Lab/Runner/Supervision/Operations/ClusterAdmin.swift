@@ -258,7 +258,7 @@ package struct ClusterAdmin: Sendable {
         let path = try await self.host.logPath(of: name)
         let exit = try await self.host.snapshot(of: name).lastExit ?? "an error"
         return ControlError(
-            "\(name) exits with \(exit): \(await self.roster.cluster.quotable(LastWords.of(logAt: path))); its log is \(path)"
+            "\(name) exits with \(exit): \(await self.roster.cluster.quotable(ExitReason.of(logAt: path))); its log is \(path)"
         )
     }
 }

@@ -129,7 +129,7 @@ package struct ClusterReadiness: Sendable {
             else { return false }
             guard process.restarts < restarts + Self.exitsMax else {
                 throw ControlError(
-                    "\(service.name) terminates before it is ready: \(LastWords.of(logAt: log)); its log is \(log)"
+                    "\(service.name) terminates before it is ready: \(ExitReason.of(logAt: log)); its log is \(log)"
                 )
             }
             return ![.starting, .waiting].contains(process.state)
@@ -261,7 +261,7 @@ package struct ClusterReadiness: Sendable {
                     + (member.process.state == .waiting ? 1 : 0)
                 guard isOver || exits >= Self.exitsMax else { continue }
                 if let removal = member.removalText { throw ControlError(removal) }
-                let words = try await cluster.quotable(LastWords.spoken(logAt: member.logPath))
+                let words = try await cluster.quotable(ExitReason.spoken(logAt: member.logPath))
                 throw ControlError(
                     "\(member.process.member) terminated with \(end) before it was ready"
                         + (isOver ? "" : ", repeatedly") + (words.isEmpty ? "" : ": \(words)")
@@ -340,7 +340,7 @@ package struct ClusterReadiness: Sendable {
         guard deaths.isEmpty else { return deaths.joined() }
         if let conflict = status.conflicts.first { return "; \(conflict)" }
         let refusals = late.lazy.compactMap { member in
-            LastWords.refusal(logAt: member.logPath).map {
+            ExitReason.refusal(logAt: member.logPath).map {
                 "; \(member.process.member) reports \"\($0)\", its log is \(member.logPath)\(advice)"
             }
         }

@@ -94,7 +94,7 @@ extension Supervisor {
                 exit.map { "terminated with \($0) before it was ready" }
                 ?? "was not ready within \(SpanText.whole(service.readiness.timeout))\(hint)"
             let log = try await launcher.logPath(of: service.name)
-            let words = try await self.roster.cluster.quotable(LastWords.spoken(logAt: log))
+            let words = try await self.roster.cluster.quotable(ExitReason.spoken(logAt: log))
             let quote = words.isEmpty ? "" : ": \(words)"
             throw ControlError("\(service.name) \(problem)\(quote); its log is \(log)")
         }

@@ -55,7 +55,7 @@ extension Supervisor {
         let startTimeMax: Int64 = 2_000_000_000
         guard member.process.state == .starting, member.observation?.isReachable != true,
             let start = member.process.startedAt, MonotonicClock.now() - start > startTimeMax,
-            LastWords.reportsClusterMismatch(logAt: member.logPath)
+            ExitReason.reportsClusterMismatch(logAt: member.logPath)
         else { return nil }
         return
             "\(member.process.member) and its peers are in different clusters: it does not respond,"

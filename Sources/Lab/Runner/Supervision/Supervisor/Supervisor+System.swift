@@ -61,7 +61,7 @@ extension Supervisor {
         guard exit != .exited(0) else { return }
         let problem =
             exit.map { "terminated with \($0)" } ?? "did not finish within \(SpanText.whole(limit))"
-        let words = LastWords.of(logAt: log)
+        let words = ExitReason.of(logAt: log)
         throw ControlError(
             "the init command of \(service) \(problem)\(words.isEmpty ? "" : ": \(words)"); its log is \(log)"
         )

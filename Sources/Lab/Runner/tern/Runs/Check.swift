@@ -184,10 +184,10 @@ struct CheckCommand: AsyncParsableCommand {
             history.start(from: initial)
         }
         let expectations = try self.expectations(forImported: history)
-        let judgement = ImportedJudgement(of: history, held: expectations)
-        let verdict = judgement.verdict
+        let evaluation = ImportedEvaluation(of: history, held: expectations)
+        let verdict = evaluation.verdict
         print(self.options.output == .json ? verdict.json : Screen.output.prose(verdict.text))
-        throw ExitCode(judgement.status.exitCode)
+        throw ExitCode(evaluation.status.exitCode)
     }
 
     private func expectations(forImported history: History) throws -> Expectations {
@@ -232,7 +232,7 @@ struct CheckCommand: AsyncParsableCommand {
             let line = ShellWord.line(["tern", "report", self.file, "--checker", command])
             note("note: the run's report has the recorded results; replace them with \(line)")
         }
-        throw ExitCode(text.judgement.status.exitCode)
+        throw ExitCode(text.evaluation.status.exitCode)
     }
 
     private func refuseChecker() throws {

@@ -40,7 +40,7 @@ struct RunLogOptions: ParsableArguments {
             throw LaunchError.unknownMember(member, known: known)
         }
         if !members.isEmpty { logs.members = known.filter { members.contains($0) } }
-        var operations = record.judgement().outcome.violations.first?.witness ?? []
+        var operations = record.evaluation().outcome.violations.first?.witness ?? []
         if let operation = self.operation { operations.append(operation) }
         let merged = logs.merged(around: time, count: count, operations: operations)
         let clock = record.history.clock

@@ -75,10 +75,11 @@ struct SimShape: ParsableArguments {
         let groups = Dictionary(grouping: SwarmPart.allCases) { part in
             switch part {
             case .fault: "Scheduled faults"
-            case .hazard: "Unscheduled faults"
-            case .chore: "Admin operations"
+            case .unscheduledFault: "Unscheduled faults"
+            case .adminOperation: "Admin operations"
             case .loss, .repetition, .reordering, .distance: "Message faults"
-            case .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .tornReconfiguration,
+            case .triggeredFaults, .partitionOnRemoval, .killNewLeader, .isolateLeader, .upgrades,
+                .slowLink, .tornReconfiguration,
                 .lostMinority:
                 "Targeted faults"
             }

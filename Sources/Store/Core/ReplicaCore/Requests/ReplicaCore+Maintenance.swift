@@ -8,7 +8,7 @@ extension ReplicaCore {
     /// How many bytes of rows one flush hashes: a few milliseconds' work.
     private static var hashBytes: Int { 4 << 20 }
 
-    func doChores() {
+    func stepLongRequests() {
         self.noteTransfer()
         self.rangeStep()
         self.compactStep()
@@ -21,14 +21,14 @@ extension ReplicaCore {
         guard self.snapshots.installing == nil else { return }
         if let revision = self.keyspace.compacting {
             let isUrgent = self.keyspace.isCompactionUrgent
-            if isUrgent { self.chores.compactionResumes = 0 }
-            guard self.now >= self.chores.compactionResumes,
-                !self.chores.ranges.areTouched(byCompactionAt: revision),
+            if isUrgent { self.longRequests.compactionResumes = 0 }
+            guard self.now >= self.longRequests.compactionResumes,
+                !self.longRequests.ranges.areTouched(byCompactionAt: revision),
                 !self.keyspace.compactionWaitsForWatchers
             else { return }
             guard self.commits.hasRoomForCompaction(self.options) else { return }
             self.commits.isDirty = true
-            let batchRest = self.options.compactionBatchRows - self.chores.compactionRows
+            let batchRest = self.options.compactionBatchRows - self.longRequests.compactionRows
             let rows = min(self.options.sliceRows, batchRest)
             let bytes = min(self.options.sliceBytes, self.commits.rewriteBytesMax(self.options))
             let before = self.keyspace.counts
@@ -38,21 +38,24 @@ extension ReplicaCore {
             self.commits.rewrittenBytes +=
                 self.keyspace.counts.rewrittenBytes &- before.rewrittenBytes
             guard isDone else {
-                self.chores.compactionRows += examined
+                self.longRequests.compactionRows += examined
                 if examined == batchRest {
-                    self.chores.compactionRows = 0
-                    self.chores.compactionResumes = self.now + self.options.compactionPauseTicks
+                    self.longRequests.compactionRows = 0
+                    self.longRequests.compactionResumes =
+                        self.now + self.options.compactionPauseTicks
                 }
-                if isUrgent || self.now >= self.chores.compactionResumes { self.out.hasMore = true }
+                if isUrgent || self.now >= self.longRequests.compactionResumes {
+                    self.out.hasMore = true
+                }
                 return
             }
-            self.chores.compactionRows = 0
+            self.longRequests.compactionRows = 0
             self.out.events.append(
                 .compactionFinished(revision: self.keyspace.compactRevision)
             )
         }
-        for token in self.chores.compactionWaiters { self.whenCommitted(.compacted(token)) }
-        self.chores.compactionWaiters.removeAll()
+        for token in self.longRequests.compactionWaiters { self.whenCommitted(.compacted(token)) }
+        self.longRequests.compactionWaiters.removeAll()
     }
 
     func answerCompacted(_ token: UInt64) {
@@ -60,7 +63,7 @@ extension ReplicaCore {
     }
 
     private func hashStep() {
-        guard var first = self.chores.hashings.first else { return }
+        guard var first = self.longRequests.hashings.first else { return }
         if let stored = self.keyspace.compactionHash(at: first.revision) {
             return self.finishHashing(stored)
         }
@@ -81,18 +84,18 @@ extension ReplicaCore {
             case .compacted: first.hashing = nil
             case .finished(let hash): return self.finishHashing(hash)
             }
-            self.chores.hashings[0] = first
+            self.longRequests.hashings[0] = first
         } catch {
-            self.chores.hashings.removeFirst()
+            self.longRequests.hashings.removeFirst()
             self.answer(first.token, error)
         }
-        self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
+        self.out.hasMore = self.out.hasMore || !self.longRequests.hashings.isEmpty
     }
 
     /// Answers the oldest HashKV request.
     private func finishHashing(_ hash: KeyspaceHash) {
-        let token = self.chores.hashings.removeFirst().token
-        self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
+        let token = self.longRequests.hashings.removeFirst().token
+        self.out.hasMore = self.out.hasMore || !self.longRequests.hashings.isEmpty
         self.answer(
             token,
             HashKVResponse(

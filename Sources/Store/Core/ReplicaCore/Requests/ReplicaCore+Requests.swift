@@ -142,7 +142,7 @@ extension ReplicaCore {
         case .status: self.answer(token, self.status)
         case .hash: self.answer(token, HashResponse(header: self.fullHeader, hash: self.hash()))
         case .hashKV(let request):
-            self.chores.hashings.append(Hashing(token: token, revision: request.revision))
+            self.longRequests.hashings.append(Hashing(token: token, revision: request.revision))
         case .moveLeader(let request): self.moveLeader(token, to: request.targetID)
         case .handOver: self.handOver(token)
         case .readBarrier: self.reads.next.append(self.read(token, .barrier))
@@ -176,7 +176,7 @@ extension ReplicaCore {
     public func cancel(_ token: UInt64) {
         if self.proposals.pending.cancel(token) { return }
         self.reads.cancel(token)
-        self.chores.cancel(token)
+        self.longRequests.cancel(token)
         if self.leadership.transfer?.token == token { self.leadership.transfer = nil }
         self.commits.cancel(token)
     }
@@ -199,7 +199,7 @@ extension ReplicaCore {
             guard let token = read.token else { continue }
             self.answer(token, read.isProposalInEtcd ? .notProposed : .stopped)
         }
-        for token in self.chores.takeAll() { self.answer(token, .stopped) }
+        for token in self.longRequests.takeAll() { self.answer(token, .stopped) }
         if let transfer = self.leadership.transfer { self.answer(transfer.token, .stopped) }
         self.leadership.transfer = nil
         for token in self.commits.takeWaiting().compactMap(\.token) { self.answer(token, .stopped) }

@@ -29,9 +29,9 @@ extension ReplicaCore {
     func begin(_ token: UInt64, _ range: LongRead, _ read: PendingRead) {
         self.wantsTurn = true
         if self.snapshots.isRestored {
-            self.chores.ranges.waiting.append(read)
+            self.longRequests.ranges.waiting.append(read)
         } else {
-            self.chores.ranges.begin(token, range)
+            self.longRequests.ranges.begin(token, range)
             // The server cancels an abandoned read only after its first chunk, and compares write none.
             if range.isComparing {
                 self.out.replies.append(Reply(token: token, result: .part(0..<0)))
@@ -45,32 +45,36 @@ extension ReplicaCore {
     /// response, so the server must in time unblock or cancel those in `delayingAnswers`.
     public func blockAnswer(_ token: UInt64, _ isBlocked: Bool) {
         if !isBlocked { self.wantsTurn = true }
-        self.chores.ranges.block(token, isBlocked)
+        self.longRequests.ranges.block(token, isBlocked)
     }
 
     /// Whether a compaction or a received snapshot waits for reads or watchers, blocked or not.
     public var isWaitingForClients: Bool {
         self.snapshots.isRestored || self.keyspace.compactionWaitsForWatchers
-            || self.chores.ranges.areTouched(byCompactionAt: self.keyspace.compacting ?? 0)
+            || self.longRequests.ranges.areTouched(byCompactionAt: self.keyspace.compacting ?? 0)
     }
 
     /// The blocked responses that a compaction or a received snapshot waits for.
     public var delayingAnswers: [UInt64] {
         let (isReplaced, compacting) = (self.snapshots.isRestored, self.keyspace.compacting ?? 0)
-        return self.chores.ranges.blocked { isReplaced || $0.isTouched(byCompactionAt: compacting) }
+        return self.longRequests.ranges.blocked {
+            isReplaced || $0.isTouched(byCompactionAt: compacting)
+        }
     }
 
     /// Limits the size of the next chunks of all responses; one row may exceed it.
     public func limitChunks(to bytes: Int) {
         precondition(bytes > 0, "chunks of \(bytes) bytes")
-        self.chores.ranges.chunkBytesMax = bytes
+        self.longRequests.ranges.chunkBytesMax = bytes
     }
 
     func rangeStep() {
-        guard !self.chores.ranges.isEmpty else { return }
-        let chunkBytesMax = self.chores.ranges.chunkBytesMax
-        let hasStepped = self.chores.ranges.step { self.step(&$0, chunkBytesMax: chunkBytesMax) }
-        if hasStepped, !self.chores.ranges.isEmpty { self.out.hasMore = true }
+        guard !self.longRequests.ranges.isEmpty else { return }
+        let chunkBytesMax = self.longRequests.ranges.chunkBytesMax
+        let hasStepped = self.longRequests.ranges.step {
+            self.step(&$0, chunkBytesMax: chunkBytesMax)
+        }
+        if hasStepped, !self.longRequests.ranges.isEmpty { self.out.hasMore = true }
     }
 
     /// Advances a chunked response by one step; true when it is complete.
@@ -132,12 +136,12 @@ extension ReplicaCore {
             self.out.hasMore = true
             return
         }
-        guard self.chores.ranges.isEmpty else { return }
+        guard self.longRequests.ranges.isEmpty else { return }
         var image: KeyspaceImage<Store>?
         swap(&image, &self.snapshots.restoring)
         self.snapshots.isRestored = false
         if let image { self.finishInstallation(image) }
-        for read in self.chores.ranges.takeWaiting() { self.serve(read) }
+        for read in self.longRequests.ranges.takeWaiting() { self.serve(read) }
         self.out.hasMore = true
     }
 

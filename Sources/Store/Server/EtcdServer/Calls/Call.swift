@@ -21,20 +21,20 @@ struct Call {
     let isPeers: Bool
     let client: ResponseAccount.Client
     let caller: Caller
-    let way: CallWay
+    let responder: CallResponder
 }
 
-/// The way back of a call with one answer.
-enum CallWay {
-    /// Stands for itself, because a box would cost every gRPC call an allocation.
+/// Sends the response to a unary call.
+enum CallResponder {
+    /// A case of its own, because an existential would cost every gRPC call an allocation.
     case grpc(ServerCallReference)
-    case other(any CallOutlet)
+    case other(any CallSink)
 
     /// The caller's address.
     var peer: String {
         switch self {
         case .grpc(let call): call.peer
-        case .other(let outlet): outlet.context.peer
+        case .other(let sink): sink.context.peer
         }
     }
 
@@ -42,14 +42,14 @@ enum CallWay {
     var isOpen: Bool {
         switch self {
         case .grpc(let call): call.isOpen
-        case .other(let outlet): outlet.isOpen
+        case .other(let sink): sink.isOpen
         }
     }
 
     func succeed(_ answer: ResponseBytes) {
         switch self {
         case .grpc(let call): call.succeed(answer.fetch())
-        case .other(let outlet): outlet.succeed(answer)
+        case .other(let sink): sink.succeed(answer)
         }
     }
 
@@ -57,14 +57,14 @@ enum CallWay {
     func succeed(_ answer: ResponseBytes, ofWriteWith share: ResponseShare) {
         switch self {
         case .grpc(let call): call.succeed(answer.fetch(), ofWriteWith: share)
-        case .other(let outlet): outlet.succeed(answer, ofWriteWith: share)
+        case .other(let sink): sink.succeed(answer, ofWriteWith: share)
         }
     }
 
     func fail(_ error: GRPCError) {
         switch self {
         case .grpc(let call): call.fail(error)
-        case .other(let outlet): outlet.finish(.failure(error))
+        case .other(let sink): sink.finish(.failure(error))
         }
     }
 
@@ -72,15 +72,15 @@ enum CallWay {
     func hold(_ share: ResponseShare) {
         switch self {
         case .grpc(let call): call.hold(share)
-        case .other(let outlet): outlet.hold(share)
+        case .other(let sink): sink.hold(share)
         }
     }
 
     /// Nil where the port takes an answer only whole.
-    var pieces: (any PieceOutlet)? {
+    var pieces: (any PieceSink)? {
         switch self {
         case .grpc(let call): call
-        case .other(let outlet): outlet.pieces
+        case .other(let sink): sink.pieces
         }
     }
 
@@ -90,16 +90,16 @@ enum CallWay {
         case .grpc(let call):
             let bound = NIOLoopBound(body, eventLoop: loop)
             call.onCancel { bound.value() }
-        case .other(let outlet): outlet.onCancel(body)
+        case .other(let sink): sink.onCancel(body)
         }
     }
 }
 
-/// A port's end of a call with one answer; an answer that nobody waits for is dropped.
-protocol CallOutlet: AnyObject {
+/// Receives the response to a unary call for a port, and drops it if the caller has left.
+protocol CallSink: AnyObject {
     var context: CallContext { get }
     var isOpen: Bool { get }
-    var pieces: (any PieceOutlet)? { get }
+    var pieces: (any PieceSink)? { get }
 
     func finish(_ result: Result<ByteBuffer, GRPCError>)
     func succeed(_ response: ResponseBytes)
@@ -108,8 +108,8 @@ protocol CallOutlet: AnyObject {
     func hold(_ share: ResponseShare)
 }
 
-extension CallOutlet {
-    var pieces: (any PieceOutlet)? { nil }
+extension CallSink {
+    var pieces: (any PieceSink)? { nil }
 
     func succeed(_ response: ResponseBytes) { self.finish(.success(response.fetch())) }
 
@@ -120,8 +120,8 @@ extension CallOutlet {
     }
 }
 
-/// A port's end of a call whose one answer is sent in pieces.
-protocol PieceOutlet {
+/// Receives the response to a unary call in pieces.
+protocol PieceSink {
     var isWritable: Bool { get }
 
     /// `onWritable` is called when there is room after `isWritable` was false.
@@ -131,12 +131,12 @@ protocol PieceOutlet {
     func send(_ piece: ResponseBytes)
 }
 
-extension PieceOutlet {
+extension PieceSink {
     func send(_ piece: ResponseBytes) { self.send(piece.fetch()) }
 }
 
 /// A port's end of a stream, with the meanings of `GRPCServerStream`.
-protocol StreamOutlet {
+protocol StreamSink {
     var context: CallContext { get }
     var isWritable: Bool { get }
 
@@ -152,7 +152,7 @@ protocol StreamOutlet {
     func hold(_ share: ResponseShare)
 }
 
-extension StreamOutlet {
+extension StreamSink {
     func send(_ message: ResponseBytes) { self.send(message.fetch()) }
 }
 

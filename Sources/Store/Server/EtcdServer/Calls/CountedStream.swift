@@ -2,23 +2,23 @@ import GRPCTransport
 import NIOCore
 
 /// Stands between a port and the member's end of a stream, and counts what passes.
-final class CountedStream: StreamOutlet, StreamHandler {
+final class CountedStream: StreamSink, StreamHandler {
     /// Nil while the stream is not admitted, and once it is over.
     var handler: (any StreamHandler)?
     private let member: Member
     private let method: Int
     private let began: Int64
-    private let outlet: any StreamOutlet
+    private let sink: any StreamSink
     /// What came while the handler was not to hear it, with nil for the end of the requests.
     private var held: [ByteBuffer?]?
 
     private var retainedToken: String?
 
-    init(_ member: Member, _ method: Method, _ outlet: any StreamOutlet) {
+    init(_ member: Member, _ method: Method, _ sink: any StreamSink) {
         self.member = member
         self.method = method.number
         self.began = member.now
-        self.outlet = outlet
+        self.sink = sink
         member.counts.methods[method.number].started += 1
     }
 
@@ -34,12 +34,12 @@ final class CountedStream: StreamOutlet, StreamHandler {
     /// Keeps requests from the handler until `release`.
     func hold() {
         self.held = []
-        self.outlet.pauseReading()
+        self.sink.pauseReading()
     }
 
     func release() {
         for message in self.held.take() ?? [] { self.pass(message) }
-        self.outlet.resumeReading()
+        self.sink.resumeReading()
     }
 
     private func pass(_ message: ByteBuffer?) {
@@ -66,29 +66,29 @@ final class CountedStream: StreamOutlet, StreamHandler {
 
     // To the port.
 
-    var context: CallContext { self.outlet.context }
-    var isWritable: Bool { self.outlet.isWritable }
+    var context: CallContext { self.sink.context }
+    var isWritable: Bool { self.sink.isWritable }
 
     func send(_ message: ByteBuffer) {
         self.member.countSent(bytes: message.readableBytes, self.method)
-        self.outlet.send(message)
+        self.sink.send(message)
     }
 
     func send(_ message: ResponseBytes) {
         self.member.countSent(bytes: message.count, self.method)
-        self.outlet.send(message)
+        self.sink.send(message)
     }
 
     func send(_ start: ByteBuffer, _ rest: SharedBytes) {
         self.member.countSent(bytes: start.readableBytes + rest.count, self.method)
-        self.outlet.send(start, rest)
+        self.sink.send(start, rest)
     }
 
-    func succeed() { self.outlet.succeed() }
-    func fail(_ error: GRPCError) { self.outlet.fail(error) }
-    func pauseReading() { self.outlet.pauseReading() }
-    func resumeReading() { self.outlet.resumeReading() }
-    func hold(_ share: ResponseShare) { self.outlet.hold(share) }
+    func succeed() { self.sink.succeed() }
+    func fail(_ error: GRPCError) { self.sink.fail(error) }
+    func pauseReading() { self.sink.pauseReading() }
+    func resumeReading() { self.sink.resumeReading() }
+    func hold(_ share: ResponseShare) { self.sink.hold(share) }
 }
 
 extension Member {

@@ -10,13 +10,18 @@ import ReplicaCore
 /// A call with one answer makes no task: it is decoded, noted by the core, and
 /// answered in the turn in which the core has its answer.
 extension Member {
-    func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay) {
+    func call(
+        _ method: Method,
+        _ request: ByteBuffer,
+        _ context: CallContext,
+        _ responder: CallResponder
+    ) {
         guard self.hasUncheckedToken(context) else {
-            return self.call(method, request, context, way, ofPeerFor: nil)
+            return self.call(method, request, context, responder, ofPeerFor: nil)
         }
         self.checkToken(context, requestBytes: request.readableBytes) { error in
-            if let error { return way.fail(self.status(error)) }
-            self.call(method, request, context, way, ofPeerFor: nil)
+            if let error { return responder.fail(self.status(error)) }
+            self.call(method, request, context, responder, ofPeerFor: nil)
         }
     }
 
@@ -24,7 +29,7 @@ extension Member {
         _ method: Method,
         _ request: ByteBuffer,
         _ context: CallContext,
-        _ way: CallWay,
+        _ responder: CallResponder,
         ofPeerFor behalf: Caller?
     ) {
         guard case .unary(let serve) = method.serving else {
@@ -44,7 +49,7 @@ extension Member {
             isPeers: behalf != nil,
             client: ResponseAccount.Client(of: context),
             caller: behalf ?? self.caller(context),
-            way: way
+            responder: responder
         )
         guard !self.core.isBehind(call.caller) else { return self.serveLater(call, request, serve) }
         do throws(GRPCError) {
@@ -75,31 +80,31 @@ extension Member {
         self.core.leader == 0 && error != .redirected ? .notProposed : error
     }
 
-    func open(_ method: Method, _ outlet: any StreamOutlet) -> any StreamHandler {
+    func open(_ method: Method, _ sink: any StreamSink) -> any StreamHandler {
         guard case .stream(let servesLearner, let make) = method.serving else {
             preconditionFailure("\(method.shape.name) is not a stream")
         }
         self.beginTurn()
-        let stream = CountedStream(self, method, outlet)
+        let stream = CountedStream(self, method, sink)
         do throws(GRPCError) {
-            if self.tryRedirect(outlet) { return stream }
+            if self.tryRedirect(sink) { return stream }
             // A stream that a redirect has ended comes back, and lasts as long as it would on etcd.
-            let wasRedirected = self.redirectedPeers.contains(outlet.context.peer)
-            let isResumed = wasRedirected && outlet.context.isResumable && !self.isLeaderOverdue
+            let wasRedirected = self.redirectedPeers.contains(sink.context.peer)
+            let isResumed = wasRedirected && sink.context.isResumable && !self.isLeaderOverdue
             try self.admit(
-                demandsLeader: outlet.context.metadata.demandsLeader && !isResumed,
+                demandsLeader: sink.context.metadata.demandsLeader && !isResumed,
                 isRedirectable: false,
                 servesLearner: servesLearner
             )
             stream.handler = make(self, stream)
-            let context = outlet.context
+            let context = sink.context
             if self.hasUncheckedToken(context) || self.core.isBehind(self.caller(context)) {
                 self.holdUntilCallerIsKnown(stream)
             } else {
                 stream.retainToken()
             }
         } catch {
-            outlet.fail(error)
+            sink.fail(error)
         }
         return stream
     }
@@ -150,7 +155,7 @@ extension Member {
     func reply(to call: Call, bytes: ResponseBytes) {
         if !call.isPeers { self.countSent(bytes: bytes.count, call.method) }
         self.noteEnd(of: call, .ok)
-        call.way.succeed(bytes)
+        call.responder.succeed(bytes)
     }
 
     func refuse(_ call: Call, _ error: GRPCError) {
@@ -160,7 +165,7 @@ extension Member {
             self.counts.failedPromotions[reason ?? "other", default: 0] += 1
         }
         self.noteEnd(of: call, error.code)
-        call.way.fail(error)
+        call.responder.fail(error)
     }
 
     func reply(to call: Call, with message: some WireMessage) {
@@ -187,7 +192,7 @@ extension Member {
     func noteEnd(of call: Call, _ code: GRPCStatusCode) {
         guard !call.isPeers else { return }
         self.countEnd(
-            call.way.isOpen ? code : call.abandonment,
+            call.responder.isOpen ? code : call.abandonment,
             call.method,
             began: call.began
         )
@@ -204,7 +209,7 @@ extension Member {
         self.logger.warn(
             "request stats",
             .text("time spent", "\(took / 1_000_000)ms"),
-            .text("remote", call.way.peer),
+            .text("remote", call.responder.peer),
             .text("response type", Method.all[call.method].shape.path),
             .number("slow calls since the last line", self.slowCalls.untold)
         )

@@ -5,7 +5,7 @@ import ReplicaCore
 /// Streams that end when the member has no leader.
 extension Member {
     /// Remembers a stream if it demands a leader or can be redirected.
-    func bindToLeader(_ stream: any StreamOutlet) -> UInt64? {
+    func bindToLeader(_ stream: any StreamSink) -> UInt64? {
         let isRedirectable =
             self.configuration.redirectsWithoutLeader && stream.context.isResumable
         guard stream.context.metadata.demandsLeader || isRedirectable else { return nil }

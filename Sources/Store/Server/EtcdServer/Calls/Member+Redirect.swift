@@ -29,7 +29,7 @@ extension Member {
     }
 
     /// Redirects a new stream if its client would open it on another member, and returns whether it did.
-    func tryRedirect(_ stream: any StreamOutlet) -> Bool {
+    func tryRedirect(_ stream: any StreamSink) -> Bool {
         guard self.core.isRedirecting, stream.context.isResumable,
             self.noteAttempt(stream.context, ByteBuffer()) == .redirect
         else { return false }

@@ -11,7 +11,7 @@ final class Method: Sendable {
 
     enum Serving: Sendable {
         case unary(Unary)
-        case stream(servesLearner: Bool, @Sendable (Member, any StreamOutlet) -> any StreamHandler)
+        case stream(servesLearner: Bool, @Sendable (Member, any StreamSink) -> any StreamHandler)
     }
 
     /// Its place in `all`.

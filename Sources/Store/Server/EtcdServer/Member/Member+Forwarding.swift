@@ -47,7 +47,7 @@ extension Member {
         isRedirectable: Bool = false,
         _ body: @escaping (Forwarded) -> Void
     ) {
-        let errand = Errand(
+        let forwarding = PendingForward(
             request: request,
             caller: caller,
             deadline: .now() + self.configuration.peerRequestTimeout,
@@ -55,18 +55,18 @@ extension Member {
             isForVoter: self.isForVoter(request),
             body: body
         )
-        self.attempt(errand)
+        self.attempt(forwarding)
     }
 
-    private func attempt(_ errand: Errand) {
+    private func attempt(_ forwarding: PendingForward) {
         // An attempt that was forwarded may have taken effect.
-        let isRedirectable = errand.isRedirectable && !errand.isRepeated
-        self.ask(errand.request.asked, by: errand.caller, isRedirectable: isRedirectable) {
+        let isRedirectable = forwarding.isRedirectable && !forwarding.isRepeated
+        self.ask(forwarding.request.asked, by: forwarding.caller, isRedirectable: isRedirectable) {
             outcome in
             switch outcome {
-            case .message(let bytes): errand.body(.success(bytes))
-            case .failed(let error): self.finish(errand, .failure(error))
-            case .forward(let leader): self.forward(errand, to: leader)
+            case .message(let bytes): forwarding.body(.success(bytes))
+            case .failed(let error): self.finish(forwarding, .failure(error))
+            case .forward(let leader): self.forward(forwarding, to: leader)
             }
         }
     }
@@ -76,9 +76,9 @@ extension Member {
         return self.core.cluster.member(asked.id)?.isLearner == false
     }
 
-    private func forward(_ errand: Errand, to leader: UInt64) {
-        guard case .keepAlive(let asked) = errand.request else {
-            return self.forwardAlone(errand, to: leader)
+    private func forward(_ forwarding: PendingForward, to leader: UInt64) {
+        guard case .keepAlive(let asked) = forwarding.request else {
+            return self.forwardAlone(forwarding, to: leader)
         }
         if self.renewals?.leader != leader {
             self.renewals = RenewalForwarder(
@@ -89,31 +89,31 @@ extension Member {
                 on: self.loop
             )
         }
-        self.renewals?.renew(asked.id, deadline: errand.deadline) { outcome in
+        self.renewals?.renew(asked.id, deadline: forwarding.deadline) { outcome in
             switch outcome {
-            case .answered(let ttl): errand.body(self.renewed(asked.id, ttl: ttl))
-            case .failed: self.retry(errand)
-            case .unsupported: self.forwardAlone(errand, to: leader)
+            case .answered(let ttl): forwarding.body(self.renewed(asked.id, ttl: ttl))
+            case .failed: self.retry(forwarding)
+            case .unsupported: self.forwardAlone(forwarding, to: leader)
             }
         }
     }
 
-    private func forwardAlone(_ errand: Errand, to leader: UInt64) {
+    private func forwardAlone(_ forwarding: PendingForward, to leader: UInt64) {
         self.forwardSlots.acquire(for: leader) {
-            guard .now() < errand.deadline else {
+            guard .now() < forwarding.deadline else {
                 self.forwardSlots.release(for: leader)
-                return errand.body(.failure(.timeout))
+                return forwarding.body(.failure(.timeout))
             }
-            self.post(errand, to: leader)
+            self.post(forwarding, to: leader)
         }
     }
 
-    private func post(_ errand: Errand, to leader: UInt64) {
-        let (path, content) = errand.request.posted
-        let (deadline, headers) = (errand.deadline, errand.headers)
-        let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
+    private func post(_ forwarding: PendingForward, to leader: UInt64) {
+        let (path, content) = forwarding.request.posted
+        let (deadline, headers) = (forwarding.deadline, forwarding.headers)
+        let bound = NIOLoopBound((self, forwarding), eventLoop: self.loop)
         let loop = self.loop
-        let idle = self.reusableConnections(for: errand, to: leader)
+        let idle = self.reusableConnections(for: forwarding, to: leader)
         HTTPClient.first(of: self.urls(of: leader), on: loop) {
             [tls = self.configuration.peerTLS] url in
             let left = deadline - .now()
@@ -128,14 +128,14 @@ extension Member {
                 reusing: idle
             )
         }.hop(to: loop).whenComplete { result in
-            let (member, errand) = bound.value
+            let (member, forwarding) = bound.value
             member.forwardSlots.release(for: leader)
             if case .success(let response) = result,
-                let answer = member.answer(errand.request, response)
+                let answer = member.answer(forwarding.request, response)
             {
-                member.finish(errand, answer)
+                member.finish(forwarding, answer)
             } else {
-                member.retry(errand)
+                member.retry(forwarding)
             }
         }
     }
@@ -143,8 +143,11 @@ extension Member {
     /// Queries of a lease's TTL share connections, which saves a TLS handshake for each.
     ///
     /// The connections last a second, so that they neither die unnoticed nor keep the leader's descriptors.
-    private func reusableConnections(for errand: Errand, to leader: UInt64) -> IdleConnections? {
-        guard case .timeToLive = errand.request, !errand.isRepeated else { return nil }
+    private func reusableConnections(
+        for forwarding: PendingForward,
+        to leader: UInt64
+    ) -> IdleConnections? {
+        guard case .timeToLive = forwarding.request, !forwarding.isRepeated else { return nil }
         if let idle = self.leaderConnections[leader] { return idle }
         self.leaderConnections[leader] = IdleConnections(on: self.loop)
         self.loop.assumeIsolated().scheduleTask(in: .seconds(1)) {
@@ -154,31 +157,32 @@ extension Member {
     }
 
     /// Asks the core again who leads, which may be this member by now.
-    private func retry(_ errand: Errand) {
-        guard .now() + Self.retryPause < errand.deadline, !self.isEnding else {
-            return errand.body(.failure(self.isEnding ? .stopped : .timeout))
+    private func retry(_ forwarding: PendingForward) {
+        guard .now() + Self.retryPause < forwarding.deadline, !self.isEnding else {
+            return forwarding.body(.failure(self.isEnding ? .stopped : .timeout))
         }
-        var errand = errand
-        errand.isRepeated = true
-        let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
+        var forwarding = forwarding
+        forwarding.isRepeated = true
+        let bound = NIOLoopBound((self, forwarding), eventLoop: self.loop)
         self.loop.scheduleTask(in: Self.retryPause) {
-            let (member, errand) = bound.value
-            member.attempt(errand)
+            let (member, forwarding) = bound.value
+            member.attempt(forwarding)
         }
     }
 
     /// Hands over the answer, unless an earlier attempt did what this one finds done: its own answer was
     /// lost.
-    private func finish(_ errand: Errand, _ answer: Forwarded) {
-        if case .failure(let error) = answer, errand.isContradicted(by: error) {
-            return errand.body(.failure(.timeout))
+    private func finish(_ forwarding: PendingForward, _ answer: Forwarded) {
+        if case .failure(let error) = answer, forwarding.isContradicted(by: error) {
+            return forwarding.body(.failure(.timeout))
         }
-        guard case .failure(.memberNotLearner) = answer, errand.isRepeated, !errand.isForVoter
-        else { return errand.body(answer) }
+        guard case .failure(.memberNotLearner) = answer, forwarding.isRepeated,
+            !forwarding.isForVoter
+        else { return forwarding.body(answer) }
         // What the leader has applied is applied here once a read is answered.
         self.ask(.readBarrier) { outcome in
-            guard case .message = outcome else { return errand.body(.failure(.timeout)) }
-            errand.body(.success(self.promoted(self.core.members)))
+            guard case .message = outcome else { return forwarding.body(.failure(.timeout)) }
+            forwarding.body(.success(self.promoted(self.core.members)))
         }
     }
 
@@ -218,8 +222,8 @@ extension Member {
     }
 }
 
-/// A request that is passed on until a leader has answered it.
-private struct Errand {
+/// A request that is being forwarded to the leader, with retries until one answers.
+private struct PendingForward {
     let request: ForwardedRequest
     let caller: Caller
     let deadline: NIODeadline

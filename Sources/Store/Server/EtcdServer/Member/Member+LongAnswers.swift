@@ -9,8 +9,8 @@ struct LongAnswer {
     /// The pieces that came before the answer's length was known; later, the piece that completes it.
     var buffered = ResponseBytes()
     /// Where pieces go from then on.
-    var outlet: (any PieceOutlet)?
-    /// How many bytes the outlet has yet to get.
+    var sink: (any PieceSink)?
+    /// How many bytes the sink has yet to get.
     var missingBytes = 0
     /// Its part of the budget, which covers the latest piece.
     var share: ResponseShare?
@@ -23,20 +23,20 @@ extension Member {
     /// With the first piece the call begins to be watched: what a client no longer waits for is not
     /// gone on with. Short answers do without, since that would cost each of them an allocation.
     func take(piece: ResponseBytes, _ token: UInt64) {
-        if let outlet = self.longAnswers[token]?.outlet { return self.send(piece, outlet, token) }
+        if let sink = self.longAnswers[token]?.sink { return self.send(piece, sink, token) }
         if self.longAnswers[token]?.buffered.append(piece) != nil { return }
         self.longAnswers[token] = LongAnswer(buffered: piece)
         guard case .call(let call)? = self.pending.waiter(token) else { return }
-        call.way.onCancel(on: self.loop) { self.giveUp(token) }
+        call.responder.onCancel(on: self.loop) { self.giveUp(token) }
     }
 
     /// Begins to send an answer whose length has become known, if there is room for it.
     func beginSending(_ token: UInt64, remainder: Int, sortingBytes: Int) {
-        guard case .call(let call)? = self.pending.waiter(token), let outlet = call.way.pieces,
+        guard case .call(let call)? = self.pending.waiter(token), let sink = call.responder.pieces,
             let buffered = self.longAnswers[token]?.buffered
         else { return }
         let length = buffered.count + remainder
-        var answer = LongAnswer(outlet: outlet, missingBytes: length)
+        var answer = LongAnswer(sink: sink, missingBytes: length)
         switch self.findRoom(for: token, bytes: buffered.count, as: .largeRead) {
         case .uncounted: break
         case .admitted(let share):
@@ -47,10 +47,10 @@ extension Member {
         case .write: preconditionFailure("the response to the write \(token) is built in pieces")
         }
         self.longAnswers[token] = answer
-        outlet.begin(length: length) { self.resume(answer: token) }
+        sink.begin(length: length) { self.resume(answer: token) }
         // The port may have refused the length.
-        guard call.way.isOpen else { return self.giveUp(token) }
-        self.send(buffered, outlet, token)
+        guard call.responder.isOpen else { return self.giveUp(token) }
+        self.send(buffered, sink, token)
     }
 
     private func resume(answer token: UInt64) {
@@ -64,7 +64,7 @@ extension Member {
         self.scheduleTurn()
     }
 
-    private func send(_ piece: ResponseBytes, _ outlet: any PieceOutlet, _ token: UInt64) {
+    private func send(_ piece: ResponseBytes, _ sink: any PieceSink, _ token: UInt64) {
         self.counts.sentBytes &+= piece.count
         self.longAnswers[token]?.missingBytes -= piece.count
         // The core may take further steps that add nothing; the call ends with the last of them.
@@ -72,15 +72,15 @@ extension Member {
             self.longAnswers[token]?.buffered = piece
             return
         }
-        outlet.send(piece)
+        sink.send(piece)
         guard let answer = self.longAnswers[token] else { return }
         if let share = answer.share { self.budget.resize(share, to: piece.count) }
-        if !outlet.isWritable { self.core.blockAnswer(token, true) }
+        if !sink.isWritable { self.core.blockAnswer(token, true) }
     }
 
     /// Ends a call with the last piece of its answer.
     func finish(_ answer: consuming LongAnswer, with last: ResponseBytes, _ call: Call) {
-        guard let outlet = answer.outlet else {
+        guard let sink = answer.sink else {
             answer.buffered.append(last)
             return self.reply(to: call, bytes: answer.buffered)
         }
@@ -88,7 +88,7 @@ extension Member {
         self.noteEnd(of: call, .ok)
         let piece = answer.missingBytes == 0 ? answer.buffered : last
         if let share = answer.share { self.budget.resize(share, to: piece.count) }
-        outlet.send(piece)
+        sink.send(piece)
     }
 
     func giveUp(_ token: UInt64, _ error: GRPCError = .callerLeft) {

@@ -25,7 +25,7 @@ extension Member: PeerTransportDelegate {
     }
 
     func received(_ message: Message) {
-        if self.founding != nil, self.holds(message) { return }
+        if self.bootstrapState != nil, self.holds(message) { return }
         self.beginTurn()
         if message.type == .app { self.counts.appendsReceived &+= 1 }
         self.commitNotices.noteReceived(message)

@@ -105,7 +105,7 @@ extension Member {
         guard case .call(let call)? = self.pending.take(token) else { return }
         self.countSent(bytes: message.count, call.method)
         self.noteEnd(of: call, .ok)
-        call.way.succeed(message, ofWriteWith: share)
+        call.responder.succeed(message, ofWriteWith: share)
     }
 
     /// Empty for a reply that has no bytes.

@@ -67,7 +67,7 @@ final class Member {
     var lastWatchStream: UInt64 = 0
     let v2 = V2Service()
     /// Streams that must end when there is no leader for a while, by the same kind of number.
-    var leaderBoundStreams: [UInt64: any StreamOutlet] = [:]
+    var leaderBoundStreams: [UInt64: any StreamSink] = [:]
     var lastLeaderBoundStream: UInt64 = 0
     /// Since which tick there is no leader; nil while there is one.
     var leaderlessSince: UInt64? = 0
@@ -102,7 +102,7 @@ final class Member {
     /// The peers of whom the log has told that they take this member for removed.
     var refusers: Set<UInt64> = []
     /// Nil once others have a part in this member's log.
-    var founding: Founding?
+    var bootstrapState: BootstrapState?
 
     /// Called once when the first linearizable read has succeeded.
     var becameReady: (() -> Void)?
@@ -139,8 +139,8 @@ final class Member {
                 on: loop
             )
         }
-        self.founding = parts.log.lastFounding.map {
-            Founding(lastEntry: $0, origin: parts.log.origin)
+        self.bootstrapState = parts.log.lastFounding.map {
+            BootstrapState(lastEntry: $0, origin: parts.log.origin)
         }
         do {
             self.core = try ReplicaCore(

@@ -79,7 +79,7 @@ extension Member {
         }
         self.budget.resize(share, to: bytes)
         guard reservation.request.readsKeys else { return .write(share) }
-        call.way.hold(share)
+        call.responder.hold(share)
         return .admitted(share)
     }
 
@@ -90,8 +90,8 @@ extension Member {
         of call: Call,
         _ token: UInt64
     ) {
-        guard call.way.isOpen else { return self.giveUp(token) }
-        call.way.onCancel(on: self.loop) { self.giveUp(token) }
+        guard call.responder.isOpen else { return self.giveUp(token) }
+        call.responder.onCancel(on: self.loop) { self.giveUp(token) }
         self.budget.wait(for: bytes, in: account) {
             self.pending.waiter(token) != nil
         } then: { share in

@@ -52,7 +52,7 @@ final class ClientPort: Sendable {
             }
             guard url.isSecure || !hasTwin else { continue }
             precondition(tls != nil || !url.isSecure, "\(url) was checked to have a certificate")
-            let doorway = Doorway(
+            let listenerTLS = ListenerTLS(
                 tls: url.isSecure ? tls : nil,
                 protocols: protocols,
                 takesPlainText: hasTwin
@@ -60,7 +60,9 @@ final class ClientPort: Sendable {
             do {
                 let channel = try Self.bootstrap(limit.eventLoop, group, reusesPort && !url.isUnix)
                     .childChannelInitializer { channel in
-                        channel.eventLoop.makeCompletedFuture { try doorway.admit(channel, accept) }
+                        channel.eventLoop.makeCompletedFuture {
+                            try listenerTLS.admit(channel, accept)
+                        }
                     }
                     .limited(by: limit)
                     .bind(listeningOn: url).wait()

@@ -40,9 +40,9 @@ private final class RefusedStream: StreamHandler {
     func requestsEnded() {}
 }
 
-extension ServerCallReference: PieceOutlet {}
+extension ServerCallReference: PieceSink {}
 
-extension GRPCServerStream: StreamOutlet {
+extension GRPCServerStream: StreamSink {
     func succeed() { self.finish() }
     func hold(_ share: ResponseShare) { self.call.hold(share) }
 }

@@ -15,8 +15,13 @@ protocol MemberAccess: AnyObject {
 
     /// Called with each new connection, before its protocol's handlers are added.
     func prepare(_ channel: any Channel) throws
-    func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay)
-    func open(_ method: Method, _ outlet: any StreamOutlet) -> any StreamHandler
+    func call(
+        _ method: Method,
+        _ request: ByteBuffer,
+        _ context: CallContext,
+        _ responder: CallResponder
+    )
+    func open(_ method: Method, _ sink: any StreamSink) -> any StreamHandler
     func serve(_ reply: HTTPReply, by handler: @escaping HTTPHandler) -> any HTTPReader
 }
 

@@ -9,9 +9,9 @@ import ReplicaCore
 /// Only `Check` reports a stall.
 final class HealthStream: StreamHandler {
     private let member: Member
-    private let stream: any StreamOutlet
+    private let stream: any StreamSink
 
-    init(_ member: Member, _ stream: any StreamOutlet) {
+    init(_ member: Member, _ stream: any StreamSink) {
         self.member = member
         self.stream = stream
     }

@@ -8,7 +8,7 @@ import ReplicaCore
 /// Responses keep the order of the requests, although forwarded renewals finish in any order.
 final class KeepAliveStream: StreamHandler {
     private let member: Member
-    private let stream: any StreamOutlet
+    private let stream: any StreamSink
     private var leaderBound: UInt64?
     private var receivedCount = 0
     private var answeredCount = 0
@@ -20,7 +20,7 @@ final class KeepAliveStream: StreamHandler {
     /// How many may be unanswered before the client has to wait.
     private static let unansweredMax = 1_000
 
-    init(_ member: Member, _ stream: any StreamOutlet) {
+    init(_ member: Member, _ stream: any StreamSink) {
         self.member = member
         self.stream = stream
         self.leaderBound = member.bindToLeader(stream)

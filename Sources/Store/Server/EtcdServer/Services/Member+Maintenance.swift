@@ -10,7 +10,7 @@ import ReplicaCore
 
 extension Member {
     func defragment(_ request: DefragmentRequest, _ call: Call) {
-        self.defragment(by: call.caller, while: { call.way.isOpen }) { failure in
+        self.defragment(by: call.caller, while: { call.responder.isOpen }) { failure in
             if let failure { return self.refuse(call, failure) }
             // No version of etcd gives this answer a header.
             self.reply(to: call, with: DefragmentResponse())

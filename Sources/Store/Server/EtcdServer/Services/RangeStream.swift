@@ -11,7 +11,7 @@ import ReplicaCore
 /// costs the memory of one.
 final class RangeStream: StreamHandler {
     private let member: Member
-    private let stream: any StreamOutlet
+    private let stream: any StreamSink
     private var hasRequest = false
     /// Nil until it may be read, and when the stream is over.
     private var range: StreamedRange?
@@ -21,7 +21,7 @@ final class RangeStream: StreamHandler {
     /// Its part of the budget, from the first piece that counts.
     private var share: ResponseShare?
 
-    init(_ member: Member, _ stream: any StreamOutlet) {
+    init(_ member: Member, _ stream: any StreamSink) {
         self.member = member
         self.stream = stream
     }

@@ -14,7 +14,7 @@ import V2
 /// more than the pages its snapshot keeps.
 final class SnapshotStream: StreamHandler {
     private let member: Member
-    private let stream: any StreamOutlet
+    private let stream: any StreamSink
     private var outlet: SnapshotOutlet?
     private let digest = Digest(.sha256)
     private var version = ""
@@ -25,7 +25,7 @@ final class SnapshotStream: StreamHandler {
     /// How large a piece is: etcd's.
     private static let pieceBytes = 32 * 1024
 
-    init(_ member: Member, _ stream: any StreamOutlet) {
+    init(_ member: Member, _ stream: any StreamSink) {
         self.member = member
         self.stream = stream
     }

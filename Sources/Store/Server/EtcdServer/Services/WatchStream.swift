@@ -12,7 +12,7 @@ import ReplicaCore
 /// messages for the stream; its watchers read on from the store afterwards.
 final class WatchStream: StreamHandler {
     private let member: Member
-    private let stream: any StreamOutlet
+    private let stream: any StreamSink
     private let number: UInt64
     private var leaderBound: UInt64?
     /// Learns what the port has sent, and counts the rest during a pause. Nil once the stream is closed.
@@ -39,7 +39,7 @@ final class WatchStream: StreamHandler {
 
     var isStalled: Bool { self.share?.isStalled == true }
 
-    init(_ member: Member, _ stream: any StreamOutlet) {
+    init(_ member: Member, _ stream: any StreamSink) {
         self.member = member
         self.stream = stream
         member.lastWatchStream += 1

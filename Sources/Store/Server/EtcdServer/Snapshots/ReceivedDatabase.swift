@@ -15,7 +15,7 @@ struct ReceivedDatabase: Sendable {
 
     /// Its rows in a file of ours, which is still to be installed.
     func build() throws -> LMDBBuild {
-        guard try Keeper(ofDatabase: self.path) == .ternd else { return try self.convert() }
+        guard try BackendKind(ofDatabase: self.path) == .ternd else { return try self.convert() }
         return try LMDBBuild(moved: self.path, self.options)
     }
 

@@ -39,7 +39,7 @@ import Verdicts
         histories["Porcupine"] = try planted.porcupine.map {
             try PorcupineReader.read(Array($0.utf8))
         }
-        return histories.mapValues { Judgement(of: $0, held: options).status.exitCode }
+        return histories.mapValues { RunEvaluation(of: $0, held: options).status.exitCode }
     }
 
     @Test(arguments: PlantedHistory.Model.allCases)
@@ -73,9 +73,12 @@ import Verdicts
             var disguised = DisguisedHistory(defect: defect, seed: seed)
             for format in DisguisedHistory.Format.allCases {
                 guard let history = try disguised.read(as: format) else { continue }
-                let judgement = Judgement(of: history, held: Expectations(forImported: history))
+                let evaluation = RunEvaluation(
+                    of: history,
+                    held: Expectations(forImported: history)
+                )
                 #expect(
-                    judgement.status.exitCode == (defect == nil ? 0 : 1),
+                    evaluation.status.exitCode == (defect == nil ? 0 : 1),
                     "\(format), seed \(seed)"
                 )
             }

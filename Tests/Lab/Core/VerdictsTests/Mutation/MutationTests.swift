@@ -55,8 +55,8 @@ import Verdicts
 
     @Test func `the stored histories hold`() throws {
         for sample in try Self.samples.get() {
-            let judgement = try #require(try sample.judgement())
-            #expect(judgement.status == .holds, "\(sample.name): \(judgement.outcome)")
+            let evaluation = try #require(try sample.evaluation())
+            #expect(evaluation.status == .holds, "\(sample.name): \(evaluation.outcome)")
         }
     }
 
@@ -100,12 +100,12 @@ import Verdicts
         let group = survivors.first { $0.matches(kind) }?.group
         // Either verdict can be right for these, so only the long run tries them, for crashes.
         if group == .possible || group == .blind, Self.rounds == nil { return }
-        let judgement = try sample.judgement(replacing: mutant.edits)
-        let status = judgement?.status ?? .violated
+        let evaluation = try sample.evaluation(replacing: mutant.edits)
+        let status = evaluation?.status ?? .violated
         let place = "\(kind), line \(mutant.line + 1)"
         if group == .legal, status == .violated {
             Issue.record(
-                "false alarm: \(place): \(judgement?.outcome.violations.first?.detail ?? "")"
+                "false alarm: \(place): \(evaluation?.outcome.violations.first?.detail ?? "")"
             )
         }
         // Missing messages prove no violation, so it is enough that the run does not hold.

@@ -65,8 +65,8 @@ struct SampleHistory: Sendable {
         return steps[0]["op"]?.string ?? "txn"
     }
 
-    /// The judgement after replacing some lines; nil if the reader rejects the result.
-    func judgement(replacing edits: [Int: [JSONValue]] = [:]) throws -> Judgement? {
+    /// The evaluation after replacing some lines; nil if the reader rejects the result.
+    func evaluation(replacing edits: [Int: [JSONValue]] = [:]) throws -> RunEvaluation? {
         let first = edits.keys.min() ?? self.lines.count
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
@@ -80,6 +80,6 @@ struct SampleHistory: Sendable {
             return nil
         }
         let recorded = try #require(Expectations.recorded(in: history))
-        return Judgement(of: history, held: recorded.expectations, effort: .brief)
+        return RunEvaluation(of: history, held: recorded.expectations, effort: .brief)
     }
 }

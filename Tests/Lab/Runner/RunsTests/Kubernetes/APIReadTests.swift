@@ -26,8 +26,11 @@ import Workloads
         (.futureBookmark, .bookmarks, "a bookmark ahead of its events"),
     ]
 
-    private func judge(_ history: History) throws -> Judgement {
-        Judgement(of: history, held: try #require(Expectations.recorded(in: history)).expectations)
+    private func judge(_ history: History) throws -> RunEvaluation {
+        RunEvaluation(
+            of: history,
+            held: try #require(Expectations.recorded(in: history)).expectations
+        )
     }
 
     @Test(arguments: Self.forgeries)
@@ -36,20 +39,20 @@ import Workloads
         check: CheckName,
         words: String
     ) async throws {
-        let judgement = try self.judge(await ForgedRun.history(with: behavior))
-        #expect(judgement.status == .violated)
-        #expect(judgement.reason.contains(words))
-        #expect(judgement.results.first { $0.name == check }?.status == .violated)
-        #expect(try !#require(judgement.outcome.violations.first).witness.isEmpty)
+        let evaluation = try self.judge(await ForgedRun.history(with: behavior))
+        #expect(evaluation.status == .violated)
+        #expect(evaluation.reason.contains(words))
+        #expect(evaluation.results.first { $0.name == check }?.status == .violated)
+        #expect(try !#require(evaluation.outcome.violations.first).witness.isEmpty)
     }
 
     @Test(arguments: [Behavior.correct, .shortPages])
     func `stale caches and short pages hold, with every check applied`(
         behavior: Behavior
     ) async throws {
-        let judgement = try self.judge(await ForgedRun.history(with: behavior))
-        #expect(judgement.status == .holds, "\(judgement.sentence)")
-        let applied = Set(judgement.results.filter(\.isApplicable).map(\.name))
+        let evaluation = try self.judge(await ForgedRun.history(with: behavior))
+        #expect(evaluation.status == .holds, "\(evaluation.sentence)")
+        let applied = Set(evaluation.results.filter(\.isApplicable).map(\.name))
         #expect(applied.isSuperset(of: [.pagedLists, .resourceVersions, .bookmarks]))
     }
 
@@ -59,17 +62,17 @@ import Workloads
         refusal: APIRefusal
     ) async throws {
         let history = try await ForgedRun.history(with: behavior)
-        let judgement = try self.judge(history)
+        let evaluation = try self.judge(history)
         #expect(history.labels.contains(refusal.rawValue))
-        #expect(judgement.status == .holds, "\(judgement.sentence)")
-        #expect(judgement.course.failedRequests.total.failed == 0)
+        #expect(evaluation.status == .holds, "\(evaluation.sentence)")
+        #expect(evaluation.analysis.failedRequests.total.failed == 0)
     }
 
     @Test(arguments: zip([Behavior.noBookmarks, .noLimit], [CheckName.bookmarks, .pagedLists]))
     func `a check without evidence is not met`(behavior: Behavior, check: CheckName) async throws {
-        let judgement = try self.judge(await ForgedRun.history(with: behavior))
-        #expect(judgement.status != .violated)
-        #expect(judgement.results.filter { !$0.isApplicable }.map(\.name) == [check])
+        let evaluation = try self.judge(await ForgedRun.history(with: behavior))
+        #expect(evaluation.status != .violated)
+        #expect(evaluation.results.filter { !$0.isApplicable }.map(\.name) == [check])
     }
 
     @Test(arguments: [true, false])

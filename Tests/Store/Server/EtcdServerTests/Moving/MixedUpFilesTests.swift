@@ -6,12 +6,12 @@ import Testing
 
 /// A `--wal-dir` that names a log which is not the database's.
 @Suite(.serialized) struct MixedUpFilesTests {
-    @Test(arguments: [Keeper.etcd, .ternd])
+    @Test(arguments: [BackendKind.etcd, .ternd])
     func `the log of another cluster is left alone, and so is the database`(
-        keeper: Keeper
+        backendKind: BackendKind
     ) async throws {
         let (member, other) = (try MovingMember(), try MovingMember())
-        try await member.start(keeper.rawValue)
+        try await member.start(backendKind.rawValue)
         try await member.put(0..<3)
         member.end(by: SIGTERM)
         try await other.start("etcd")
@@ -20,7 +20,11 @@ import Testing
         func refusal() -> String {
             let error = #expect(throws: (any Error).self) {
                 let migration = try Migration(dataDirectory: member.data, walDirectory: log)
-                if keeper == .etcd { try migration.toTernd() } else { try migration.toEtcd(nil) }
+                if backendKind == .etcd {
+                    try migration.toTernd()
+                } else {
+                    try migration.toEtcd(nil)
+                }
             }
             return error.map { "\($0)" } ?? ""
         }

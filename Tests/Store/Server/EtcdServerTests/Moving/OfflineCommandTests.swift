@@ -147,9 +147,11 @@ import Testing
         #expect(busy.errors.contains("is in use by another process"))
     }
 
-    @Test(arguments: [Keeper.etcd, .ternd])
-    func `a defragmentation gives room back and keeps the store`(keeper: Keeper) async throws {
-        try await self.member.start(keeper.rawValue)
+    @Test(arguments: [BackendKind.etcd, .ternd])
+    func `a defragmentation gives room back and keeps the store`(
+        backendKind: BackendKind
+    ) async throws {
+        try await self.member.start(backendKind.rawValue)
         try await self.member.put(0..<20, bytes: 50_000)
         try await self.member.put(0..<20)
         _ = try await self.member.stage.etcdctl(self.member.client, "snapshot", "save", "committed")
@@ -159,8 +161,8 @@ import Testing
         #expect(Files.size(self.member.database) ?? 0 > 1_000_000)
         try await self.ternctl("defrag --data-dir=n1.etcd")
         #expect(Files.size(self.member.database) ?? .max < 100_000)
-        #expect(try Keeper(ofDatabase: self.member.database) == keeper)
-        try await self.member.start(keeper.rawValue)
+        #expect(try BackendKind(ofDatabase: self.member.database) == backendKind)
+        try await self.member.start(backendKind.rawValue)
         #expect(try await self.member.hash() == hash)
     }
 
@@ -173,7 +175,7 @@ import Testing
                 .contains("ternctl downgrade enable 3.5")
         )
         try await self.ternctl("\(migrate)=3 --to=etcd", status: 128)
-        #expect(try Keeper(ofDatabase: self.member.database) == .ternd)
+        #expect(try BackendKind(ofDatabase: self.member.database) == .ternd)
         func isMarked() throws -> Bool {
             try Files.read(self.member.database).firstRange(of: "storageVersion3.6.0".utf8) != nil
         }
@@ -186,7 +188,7 @@ import Testing
         try await self.ternctl("\(migrate)=3.8 --to=etcd --force")
         let later = try await self.ternctl("util migrate --data-dir=n1.etcd --to=ternd", status: 1)
         #expect(later.errors.contains("has storage version 3.8.0"))
-        #expect(try Keeper(ofDatabase: self.member.database) == .etcd)
+        #expect(try BackendKind(ofDatabase: self.member.database) == .etcd)
     }
 
     @Test func `a member that missed the snapshot of a downgrade saves it when it starts`()

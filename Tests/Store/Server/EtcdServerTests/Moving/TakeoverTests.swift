@@ -22,7 +22,7 @@ import Testing
         try await Self.tearLog(of: member)
         try await member.run("cp", "-a", member.data, "original")
 
-        var keepers: Set<Keeper> = []
+        var backendKinds: Set<BackendKind> = []
         for call in ["fdatasync", "fsync", "rename"] {
             for number in 1...20 {
                 try await member.run("sh", "-c", "rm -r n1.etcd && cp -a original n1.etcd")
@@ -32,14 +32,14 @@ import Testing
                 )
                 if killed.errors.contains("migrated etcd's") { break }
                 try #require(killed.errors.contains("migrating etcd's"), "\(killed.errors)")
-                keepers.insert(try Keeper(ofDatabase: member.database))
+                backendKinds.insert(try BackendKind(ofDatabase: member.database))
                 try await member.start("ternd")
                 #expect(try await member.count() == [30, 31], "killed at \(call) \(number)")
                 member.end()
                 #expect(try !member.files("snap").contains { $0.hasPrefix("db.tmp") })
             }
         }
-        #expect(keepers == [.etcd, .ternd])
+        #expect(backendKinds == [.etcd, .ternd])
     }
 
     /// Leaves the log as a kill does in the middle of a long record, which has the takeover mend it.

@@ -58,7 +58,7 @@ import Testing
         let refusal = try await member.stage.run(migrate + ["--to=etcd"])
         #expect(refusal.status == 1 && refusal.errors.contains("discard them with --drop-v2"))
         #expect(try await member.stage.run(migrate + ["--to=ternd", "--drop-v2"]).status == 128)
-        #expect(try Keeper(ofDatabase: member.database) == .ternd)
+        #expect(try BackendKind(ofDatabase: member.database) == .ternd)
         // The second time the directory is etcd's, in which nothing would be dropped.
         for status: Int32 in [0, 128] {
             let result = try await member.stage.run(migrate + ["--to=etcd", "--drop-v2"])

@@ -20,7 +20,7 @@ struct GapPlan: Sendable {
     private(set) var writes: [Write?]
 
     private let supplies: [KeySupply]
-    private var courses: [KeyCourse] = []
+    private var uncertainties: [KeyUncertainty] = []
     private var planner: KeyPlanner
     /// What each key took last; others may have taken some of it since.
     private var plans: [[KeyPlanner.Write]]
@@ -55,7 +55,9 @@ struct GapPlan: Sendable {
         self.owners = GapOwners(gaps, joint)
         self.isLoser = Array(repeating: false, count: supplies.count)
         for supply in supplies {
-            self.courses.append(KeyCourse(of: supply, timeline.facts(of: supply.rank), gaps))
+            self.uncertainties.append(
+                KeyUncertainty(of: supply, timeline.facts(of: supply.rank), gaps)
+            )
         }
         // At a price, a key takes only the gaps that it needs.
         for gap in self.owners.indices where !mustFillAll { self.owners[price: gap] = 1 }
@@ -81,7 +83,7 @@ struct GapPlan: Sendable {
         with wanted: Int32 = -1
     ) -> (writes: [KeyPlanner.Write], price: Int32) {
         let owners = self.owners
-        return self.planner.plan(self.courses[key], self.supplies[key]) { gap in
+        return self.planner.plan(self.uncertainties[key], self.supplies[key]) { gap in
             gap == wanted ? -Self.reward : owners.price(Int(gap), for: Int32(key))
         }
     }
@@ -119,8 +121,8 @@ struct GapPlan: Sendable {
         for gap in self.owners.indices where self.owners.owner(gap) == nil {
             self.owners[price: gap] -= 1
         }
-        for key in self.courses.indices where self.courses[key].stretches.contains(where: \.isLoose)
-        {
+        for key in self.uncertainties.indices
+        where self.uncertainties[key].stretches.contains(where: \.isLoose) {
             self.bid(key)
         }
         self.settle()
@@ -175,9 +177,9 @@ struct GapPlan: Sendable {
     /// written more often than its answers ask for.
     private func keysOfGaps() -> [[(key: Int, isLoose: Bool)]] {
         var keys = [[(key: Int, isLoose: Bool)]](repeating: [], count: self.owners.indices.count)
-        for (key, course) in self.courses.enumerated() {
-            for stretch in course.stretches {
-                for event in course.events[stretch.events] where event.kind == .gap {
+        for (key, uncertainty) in self.uncertainties.enumerated() {
+            for stretch in uncertainty.stretches {
+                for event in uncertainty.events[stretch.events] where event.kind == .gap {
                     keys[Int(event.gap)].append((key, stretch.isLoose))
                 }
             }

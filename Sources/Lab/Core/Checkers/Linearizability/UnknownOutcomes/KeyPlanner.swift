@@ -12,7 +12,7 @@ struct KeyPlanner: Sendable {
 
     /// A way to get to a state of the key.
     private struct Way: Sendable {
-        var state = KeyCourse.Moment()
+        var state = KeyUncertainty.Moment()
         var price: Int32 = 0
         var puts: Int32 = 0
         var deletes: Int32 = 0
@@ -37,7 +37,7 @@ struct KeyPlanner: Sendable {
     private var next: [Way] = []
     private var trail: [(write: Write, previous: Int32)] = []
     /// The state that ends the stretch, if it is known.
-    private var target: KeyCourse.Moment?
+    private var target: KeyUncertainty.Moment?
     /// Whether the stretch ends with nothing known, and no guard that failed lies in it.
     private var isOpen = false
 
@@ -55,20 +55,20 @@ struct KeyPlanner: Sendable {
 
     /// The cheapest plan for a key, in order of the gaps; a stretch that no plan explains is left out.
     mutating func plan(
-        _ course: KeyCourse,
+        _ uncertainty: KeyUncertainty,
         _ supply: KeySupply,
         price: (Int32) -> Int32
     ) -> (writes: [Write], price: Int32) {
         self.supply = supply
         self.trail.removeAll(keepingCapacity: true)
         self.ways = [Way()]
-        for stretch in course.stretches {
+        for stretch in uncertainty.stretches {
             let before = self.ways
             self.begin(stretch)
             self.isOpen =
                 stretch.end == .open
-                && !course.events[stretch.events].contains { $0.kind == .refused }
-            for event in course.events[stretch.events] {
+                && !uncertainty.events[stretch.events].contains { $0.kind == .refused }
+            for event in uncertainty.events[stretch.events] {
                 // Each way is compared with those of its own state.
                 self.work += 1 + self.ways.count + self.ways.count * self.ways.count / 8
                 self.pass(event, event.kind == .gap ? price(event.gap) : 0)
@@ -88,14 +88,14 @@ struct KeyPlanner: Sendable {
     }
 
     /// Puts all ways at the state in which a stretch begins; which is best there is decided anew.
-    private mutating func begin(_ stretch: KeyCourse.Stretch) {
+    private mutating func begin(_ stretch: KeyUncertainty.Stretch) {
         self.target = nil
         if case .present(let moment) = stretch.end { self.target = moment }
         var start = stretch.start
         if start.version == 0 {
-            start = KeyCourse.Moment()
+            start = KeyUncertainty.Moment()
         } else if start.create != self.target?.create {
-            start = KeyCourse.Moment(create: 0, mod: start.mod, version: 1)
+            start = KeyUncertainty.Moment(create: 0, mod: start.mod, version: 1)
         }
         self.next.removeAll(keepingCapacity: true)
         for way in self.ways {
@@ -106,7 +106,7 @@ struct KeyPlanner: Sendable {
         self.turn()
     }
 
-    private mutating func pass(_ event: KeyCourse.Event, _ price: Int32) {
+    private mutating func pass(_ event: KeyUncertainty.Event, _ price: Int32) {
         self.next.removeAll(keepingCapacity: true)
         for way in self.ways {
             let mod = way.state.version > 0 ? way.state.mod : 0
@@ -136,7 +136,7 @@ struct KeyPlanner: Sendable {
     }
 
     /// Lets an undecided gap write or delete the key.
-    private mutating func fill(_ way: Way, _ event: KeyCourse.Event, _ price: Int32) {
+    private mutating func fill(_ way: Way, _ event: KeyUncertainty.Event, _ price: Int32) {
         var way = way
         way.price += price
         let mod = event.isAskedFor ? event.revision : Self.anyMod
@@ -147,7 +147,7 @@ struct KeyPlanner: Sendable {
             Self.has(self.supply.deletes, way.deletes, self.shownBy[Int(event.revision)])
         {
             way.deletes += 1
-            way.state = KeyCourse.Moment()
+            way.state = KeyUncertainty.Moment()
             self.keep(self.note(way, event.gap, isDelete: true))
         }
     }
@@ -201,7 +201,7 @@ struct KeyPlanner: Sendable {
     }
 
     /// Ends a stretch with the ways that agree with its end.
-    private mutating func end(_ end: KeyCourse.End) {
+    private mutating func end(_ end: KeyUncertainty.End) {
         self.next.removeAll(keepingCapacity: true)
         for way in self.ways {
             switch end {

@@ -127,7 +127,9 @@ extension ClusterAdmin {
     }
 
     func reasonForExit(of name: String) async throws -> String {
-        try await self.roster.cluster.quotable(LastWords.spoken(logAt: self.host.logPath(of: name)))
+        try await self.roster.cluster.quotable(
+            ExitReason.spoken(logAt: self.host.logPath(of: name))
+        )
     }
 
     /// The step that rids a member of damaged files.

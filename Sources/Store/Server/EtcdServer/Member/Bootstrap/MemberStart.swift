@@ -53,13 +53,13 @@ struct MemberStart {
         let free = try MemberDirectory.freeBytes(dataDirectory: data, walDirectory: wal)
         let restore = try InterruptedRestore(dataDirectory: data, walDirectory: wal)
         if let warning = try restore.check() { self.logger.warn(warning) }
-        let keeper = try Keeper(ofDatabase: "\(data)/member/snap/db")
+        let backendKind = try BackendKind(ofDatabase: "\(data)/member/snap/db")
         if try MemberDirectory.holdsMember(dataDirectory: data, walDirectory: wal) {
             self.logger.info("server has already been initialized", .text("data-dir", data))
             if let warning = FreeSpace.warning(bytes: free, data) { self.logger.warn(warning) }
             let directory = try self.openDirectory()
             try restore.finish()
-            if keeper == .etcd { try self.takeOver(directory) }
+            if backendKind == .etcd { try self.takeOver(directory) }
             return try self.restart(directory)
         }
         try self.checkNoDatabaseIsLeft()
@@ -136,7 +136,7 @@ struct MemberStart {
     private func askOthers(_ founded: WALMetadata) throws {
         // Other founders ask as well, and are not to wait for this one.
         self.listener.turnAway()
-        try self.questions.mayFound(founded)
+        try self.checks.mayFound(founded)
     }
 
     private func foundedCluster() throws -> (WALMetadata, NewCluster) {
@@ -229,7 +229,7 @@ struct MemberStart {
         var steps: [DiskStep] = []
         if log.lastFounding != nil, !self.configuration.forcesNewCluster {
             self.listener.turnAway()
-            try self.questions.mayResumeFounding(recovered.metadata, log.origin, members)
+            try self.checks.mayResumeFounding(recovered.metadata, log.origin, members)
         }
         if MemberRows.consistentIndex(try LMDBBackend(database)) == 0 {
             try self.beginAgain(&log, recovered.metadata, into: &steps)
@@ -243,7 +243,7 @@ struct MemberStart {
                 rows: try LMDBBackend(database),
                 into: &steps
             )
-            try self.questions.mayGoOnAlone(recovered.metadata, members + added)
+            try self.checks.mayGoOnAlone(recovered.metadata, members + added)
             self.logger.warn(
                 "forcing restart member",
                 .text(
@@ -397,8 +397,8 @@ struct MemberStart {
 
     // Parts.
 
-    private var questions: StartQuestions {
-        StartQuestions(configuration: self.configuration, logger: self.logger, loop: self.loop)
+    private var checks: BootstrapChecks {
+        BootstrapChecks(configuration: self.configuration, logger: self.logger, loop: self.loop)
     }
 
     private func openDirectory() throws(PlatformError) -> MemberDirectory {

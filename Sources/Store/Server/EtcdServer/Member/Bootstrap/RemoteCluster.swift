@@ -35,7 +35,7 @@ struct RemoteCluster {
         try self.checkVersion(answer.url, configuration, loop)
         let found = try self.match(configuration, answer.clusterID, answer.members)
         let joiner = WALMetadata(nodeID: found.ownID, clusterID: found.clusterID)
-        try StartQuestions.checkNeverStarted(joiner, .empty, survey, configuration)
+        try BootstrapChecks.checkNeverStarted(joiner, .empty, survey, configuration)
         return found
     }
 

@@ -4,7 +4,7 @@ import GRPCTransport
 import NIOCore
 
 /// A call with one answer that came as JSON.
-final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
+final class GatewayCall: HTTPReader, CallSink, PieceSink {
     let context: CallContext
     private(set) var isOpen = true
     private let gateway: Gateway
@@ -137,7 +137,7 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
 
     // An answer in pieces.
 
-    var pieces: (any PieceOutlet)? { self }
+    var pieces: (any PieceSink)? { self }
 
     var isWritable: Bool { self.output?.isWritable ?? false }
 

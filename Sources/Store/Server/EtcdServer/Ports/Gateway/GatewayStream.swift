@@ -8,7 +8,7 @@ import StoreBasics
 /// A stream that came as JSON: requests are objects that follow each other, answers are lines.
 ///
 /// The status is that of the first line, and is sent with it.
-final class GatewayStream: HTTPReader, StreamOutlet {
+final class GatewayStream: HTTPReader, StreamSink {
     let context: CallContext
     private let gateway: Gateway
     private let route: GatewayRoute

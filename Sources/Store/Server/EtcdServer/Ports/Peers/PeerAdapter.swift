@@ -134,7 +134,7 @@ struct PeerAdapter {
             deadline: nil,
             peer: self.request.peer
         )
-        let outlet = PeerCall(context) { result in
+        let sink = PeerCall(context) { result in
             do throws(GRPCError) {
                 self.answer(body(try result.get().message()))
             } catch {
@@ -145,17 +145,17 @@ struct PeerAdapter {
         let bytes = ByteBuffer(bytes: asked.encode())
         // Who reaches the peer port could say the same in raft's words; etcd asks for a token here alone.
         guard method === Method.promotion else {
-            return self.member.call(method, bytes, context, .other(outlet), ofPeerFor: .member)
+            return self.member.call(method, bytes, context, .other(sink), ofPeerFor: .member)
         }
         self.member.checkToken(context) { [member = self.member] error in
-            if let error { return outlet.finish(.failure(member.status(error))) }
-            member.call(method, bytes, context, .other(outlet), ofPeerFor: member.caller(context))
+            if let error { return sink.finish(.failure(member.status(error))) }
+            member.call(method, bytes, context, .other(sink), ofPeerFor: member.caller(context))
         }
     }
 }
 
 /// The peer port tells nobody that a connection is gone: an answer is made in any case.
-private final class PeerCall: CallOutlet {
+private final class PeerCall: CallSink {
     let context: CallContext
     let isOpen = true
     private let body: (Result<ByteBuffer, GRPCError>) -> Void

@@ -20,12 +20,17 @@ final class MemberProxy: MemberAccess {
         try channel.pipeline.syncOperations.addHandler(RelayedConnection(self.link))
     }
 
-    func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay) {
-        RelayedCall(method, request, context, way, self.link).start()
+    func call(
+        _ method: Method,
+        _ request: ByteBuffer,
+        _ context: CallContext,
+        _ responder: CallResponder
+    ) {
+        RelayedCall(method, request, context, responder, self.link).start()
     }
 
-    func open(_ method: Method, _ outlet: any StreamOutlet) -> any StreamHandler {
-        RelayedStream(method, outlet, self.link)
+    func open(_ method: Method, _ sink: any StreamSink) -> any StreamHandler {
+        RelayedStream(method, sink, self.link)
     }
 
     func serve(_ reply: HTTPReply, by handler: @escaping HTTPHandler) -> any HTTPReader {

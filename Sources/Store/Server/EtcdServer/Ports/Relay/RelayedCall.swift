@@ -10,7 +10,7 @@ final class RelayedCall: @unchecked Sendable {
     private let link: MemberLink
     private let method: Method
     /// For the client thread.
-    private let port: CallWay
+    private let port: CallResponder
     /// Set by one thread and then taken by the other.
     private var request: ByteBuffer?
     private var response: ResponseBytes?
@@ -32,7 +32,7 @@ final class RelayedCall: @unchecked Sendable {
         _ method: Method,
         _ request: ByteBuffer,
         _ context: CallContext,
-        _ port: CallWay,
+        _ port: CallResponder,
         _ link: MemberLink
     ) {
         self.method = method
@@ -47,7 +47,7 @@ final class RelayedCall: @unchecked Sendable {
         self.link.toMember.send(bytes: bytes) { self.serve() }
         switch self.port {
         case .grpc(let call): call.onCancel { self.relayCancellation() }
-        case .other(let outlet): outlet.onCancel { self.relayCancellation() }
+        case .other(let sink): sink.onCancel { self.relayCancellation() }
         }
     }
 
@@ -65,8 +65,8 @@ final class RelayedCall: @unchecked Sendable {
 
 // On the consensus thread.
 
-extension RelayedCall: CallOutlet {
-    var pieces: (any PieceOutlet)? { self }
+extension RelayedCall: CallSink {
+    var pieces: (any PieceSink)? { self }
 
     private func serve() {
         guard let request = self.request.take() else { return }
@@ -115,7 +115,7 @@ extension RelayedCall: CallOutlet {
     func hold(_ share: ResponseShare) { self.link.toClient.send { self.port.hold(share) } }
 }
 
-extension RelayedCall: PieceOutlet {
+extension RelayedCall: PieceSink {
     var isWritable: Bool { self.flow?.window.isOpen ?? false }
 
     func begin(length: Int, onWritable: @escaping () -> Void) {

@@ -1,20 +1,20 @@
 import GRPCTransport
 import NIOCore
 
-/// A stream whose connection is on a client thread: the port's handler there, and the member's outlet.
+/// A stream whose connection is on a client thread: the port's handler there, and the member's sink.
 ///
 /// Requests that are already queued still arrive after `pauseReading`.
 final class RelayedStream: Sendable {
     let context: CallContext
     private let link: MemberLink
-    private let port: NIOLoopBound<any StreamOutlet>
+    private let port: NIOLoopBound<any StreamSink>
     private let handler: NIOLoopBoundBox<(any StreamHandler)?>
     /// Whether the member has ended the stream, after which its handler hears only `closed`.
     private let hasEnded: NIOLoopBoundBox<Bool>
     private let window = SendWindow()
 
     /// Opens the stream, from the client thread.
-    init(_ method: Method, _ port: any StreamOutlet, _ link: MemberLink) {
+    init(_ method: Method, _ port: any StreamSink, _ link: MemberLink) {
         self.context = port.context
         self.link = link
         self.port = NIOLoopBound(port, eventLoop: link.clientLoop)
@@ -57,7 +57,7 @@ extension RelayedStream: StreamHandler {
 
 // On the consensus thread.
 
-extension RelayedStream: StreamOutlet {
+extension RelayedStream: StreamSink {
     private var openHandler: (any StreamHandler)? { self.hasEnded.value ? nil : self.handler.value }
 
     var isWritable: Bool { !self.hasEnded.value && self.window.isOpen }

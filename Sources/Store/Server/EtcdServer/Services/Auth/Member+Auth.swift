@@ -112,7 +112,7 @@ extension Member {
         self.logger.warn(
             "invalid authentication was requested",
             .text("user", user),
-            .text("remote", call.way.peer)
+            .text("remote", call.responder.peer)
         )
         self.refuse(call, self.status(.authFailed))
     }

@@ -25,7 +25,7 @@ final class PasswordWork {
         _ work: @escaping @Sendable () -> Result,
         done: @escaping (Result?) -> Void
     ) {
-        self.run(while: { call.way.isOpen }, work, done: done)
+        self.run(while: { call.responder.isOpen }, work, done: done)
     }
 
     func run<Result: Sendable>(

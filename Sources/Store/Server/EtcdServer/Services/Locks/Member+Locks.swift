@@ -8,7 +8,7 @@ import ReplicaCore
 /// The services Lock and Election, which ask of the keyspace what any client could.
 extension Member {
     func lock(_ request: LockRequest, _ call: Call) {
-        Candidacy(self, call, name: request.name, lease: request.lease, .lock).begin()
+        LockWaiter(self, call, name: request.name, lease: request.lease, .lock).begin()
     }
 
     func unlock(_ request: UnlockRequest, _ call: Call) {
@@ -19,7 +19,7 @@ extension Member {
     }
 
     func campaign(_ request: CampaignRequest, _ call: Call) {
-        Candidacy(self, call, name: request.name, lease: request.lease, .lead(request.value))
+        LockWaiter(self, call, name: request.name, lease: request.lease, .lead(request.value))
             .begin()
     }
 
@@ -32,7 +32,7 @@ extension Member {
     }
 
     func leader(_ request: LeaderRequest, _ call: Call) {
-        self.ask(.range(Line(name: request.name).first), call) { (answer: RangeResponse) in
+        self.ask(.range(WaitQueue(name: request.name).first), call) { (answer: RangeResponse) in
             guard let leader = answer.kvs.first else { return self.refuse(call, .nobodyElected) }
             self.reply(to: call, with: LeaderResponse(header: answer.header, kv: leader))
         }

@@ -5,7 +5,7 @@ import GRPCTransport
 import NIOCore
 
 /// A watch whose client is the member itself; it lives until it is cancelled.
-final class OwnWatch: StreamOutlet {
+final class OwnWatch: StreamSink {
     typealias Told = (Result<WatchResponse, GRPCError>) -> Void
 
     let context = CallContext(path: RPC.watch, metadata: [], deadline: nil, peer: "")
@@ -13,13 +13,13 @@ final class OwnWatch: StreamOutlet {
     private var stream: WatchStream?
     private var told: Told?
     /// Whom its events are passed on to, if anybody: while that one takes none, neither does this.
-    private let reader: (any StreamOutlet)?
+    private let reader: (any StreamSink)?
 
     init(
         _ member: Member,
         _ request: WatchCreateRequest,
         by caller: Caller,
-        for reader: (any StreamOutlet)? = nil,
+        for reader: (any StreamSink)? = nil,
         _ told: @escaping Told
     ) {
         self.loop = member.loop
