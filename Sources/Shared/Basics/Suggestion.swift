@@ -1,6 +1,6 @@
 /// Guesses what somebody meant by a word that is not in the list.
 package enum Suggestion {
-    /// The candidate nearest to `word`, when it is near enough to be a slip of the fingers.
+    /// The candidate nearest to `word`, when it is near enough to be a typo.
     package static func nearest(to word: String, in candidates: [String]) -> String? {
         let limit = max(1, word.count / 3)
         let lowercased = word.lowercased()
@@ -18,14 +18,14 @@ package enum Suggestion {
         Self.nearest(to: word, in: candidates).map { "; did you mean \"\($0)\"?" } ?? ""
     }
 
-    /// What to say of a member's name that nobody has.
+    /// The error message for an unknown member name.
     package static func noMember(_ name: String, among members: [String]) -> String {
         "there is no member \(name) (members: \(members.joined(separator: ", ")))"
     }
 
     /// How many letters must be inserted, deleted, replaced or swapped with their neighbour.
     ///
-    /// Optimal string alignment, because a swap of neighbours is the commonest slip.
+    /// Optimal string alignment, because a swap of neighbours is the most common typo.
     static func distance(_ left: String, _ right: String) -> Int {
         let left = Array(left)
         let right = Array(right)

@@ -12,7 +12,7 @@ package enum CipherSuites {
         + ["128_GCM_SHA256", "256_GCM_SHA384", "128_CBC_SHA", "256_CBC_SHA", "128_CBC_SHA256"]
         .map { "TLS_RSA_WITH_AES_\($0)" }
 
-    /// Those of TLS 1.3, which are always on, and the broken ones, which never are.
+    /// The suites of TLS 1.3, which are always on, and the broken ones, which never are.
     private static let idle =
         Self.ephemeral("RC4_128_SHA") + [
             "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256",

@@ -33,7 +33,7 @@ package enum HandshakeProvider {
     private static let name = "tern-handshake"
     /// Those that `PublicKeyInfo` allows.
     private static let keyTypes: Set = ["RSA", "RSA-PSS", "EC", "ED25519", "ED448"]
-    /// Those of `CipherSuites`, and the forms in which OpenSSL combines CBC with its MAC.
+    /// The ciphers of `CipherSuites`, and the forms in which OpenSSL combines CBC with its MAC.
     private static let ciphers = Set(
         ["GCM", "CBC", "CBC-HMAC-SHA1", "CBC-HMAC-SHA256"]
             .flatMap { ["AES-128-\($0)", "AES-256-\($0)"] } + ["ChaCha20-Poly1305"]

@@ -85,7 +85,7 @@ public final class TLSContext: Sendable {
         ((isDialling ? self.diallingIdentity : nil) ?? self.identity)?.current(self.observer)
     }
 
-    /// What the other end is held to in a handshake that begins; nil when it is not judged.
+    /// The rules for the peer's certificate in a new handshake; nil if it is not verified.
     func currentRules(isDialling: Bool) -> CertificateRules? {
         guard isDialling ? self.settings.verifiesServers : self.settings.verifiesClients else {
             return nil

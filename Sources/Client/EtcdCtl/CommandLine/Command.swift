@@ -13,7 +13,7 @@ struct Command: Sendable {
     var details = ""
     /// What follows the program's name in a line that could be typed.
     let example: String
-    /// Those of a group are its commands' too.
+    /// A group's options also apply to its commands.
     var options: [Option] = []
     var commands: [Command] = []
     /// Whether it asks no member, and so needs no endpoints; a group decides for its commands.

@@ -8,7 +8,7 @@ package import Timelines
 package struct EndpointActivity: Sendable {
     package let settings: ControlPlaneEndpoint
     package let removals: [EndpointRemoval]
-    /// Those of the whole load; nil if the workload did not use the API.
+    /// The failures over the whole load; nil if the workload did not use the API.
     package let failedRequests: RequestCount?
 
     init?(of analysis: RunAnalysis) {

@@ -1,4 +1,4 @@
-/// Who runs and hears whom at one moment: what a cluster can be held to then.
+/// Which members run and can reach each other at one moment, and so what can be expected of the cluster.
 public struct Reachability: Hashable, Sendable {
     /// All voting members.
     public var members: [String]
@@ -75,7 +75,7 @@ extension FaultRecord {
     /// Nil while it lasts, as does one that the lab failed to undo.
     public var end: Int64? { self.isStuck ? nil : self.effectiveEnd ?? self.requestedEnd }
 
-    /// Whether it was done and not yet undone; one that did not bite never was.
+    /// Whether it was injected and not yet healed; never true of a fault that did not take effect.
     ///
     /// The time of an early end is unknown, so the store is excused until the heal.
     fileprivate func isInForce(at time: Int64) -> Bool {

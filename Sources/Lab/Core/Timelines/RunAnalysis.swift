@@ -20,7 +20,7 @@ package struct RunAnalysis: Sendable {
     package let writes: Acknowledgements
     /// When linearizable reads were answered.
     package let reads: Acknowledgements
-    /// That of the first service.
+    /// The leader timeline of the first service.
     package let leader: LeaderTimeline
     package let firstService: ServiceLeader
     /// The further services in which a member claimed to lead, in order of name.
@@ -36,7 +36,7 @@ package struct RunAnalysis: Sendable {
     package var electionResolution: Int64 { self.firstService.resolution }
     package let startLimits: [StartLimit]
     package let exits: [UnplannedExit]
-    /// Those of the whole load.
+    /// The failures over the whole load.
     package let failedRequests: FailedRequests
     /// See `History.startDelays`.
     package let startDelays: [Range<Int64>]

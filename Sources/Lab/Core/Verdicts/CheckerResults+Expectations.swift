@@ -57,7 +57,7 @@ extension SweepOptions {
         guard effort == .brief else { return }
         // Many short searches find more than a few long ones.
         self.searchStepsMax = 20_000
-        // One history in a hundred would else take longer than all others together.
+        // One history in a hundred would otherwise take longer than all others together.
         self.planWorkMax = 5_000_000
     }
 }

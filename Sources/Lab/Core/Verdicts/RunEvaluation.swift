@@ -51,7 +51,7 @@ package final class RunEvaluation: Sendable {
     ///
     /// - Parameters:
     ///   - history: What was recorded.
-    ///   - expectations: What it is held to.
+    ///   - expectations: What to check it against.
     ///   - model: Its data model; nil for the built-in one of its operations.
     ///   - known: What is known about the run and does not follow from its history.
     ///   - unknown: Further time that may not count against the system.

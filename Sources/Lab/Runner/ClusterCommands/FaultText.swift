@@ -22,7 +22,7 @@ package enum FaultText {
             + ending).joined(separator: "\n")
     }
 
-    /// `n2 killed.` for the plain form of a fault that took effect, and otherwise its words and its outcome.
+    /// A short sentence such as `n2 killed.` for a simple fault that took effect; otherwise its title and outcome.
     private static func effect(_ record: FaultRecord) -> String {
         let fault = record.fault
         let isPlain = fault.crashPoint == nil && [nil, 9].contains(fault.signal)
@@ -80,7 +80,7 @@ package enum FaultText {
         only phase: ProbeResult.Phase? = nil,
         isVerbose: Bool
     ) -> [String] {
-        // A fault that no probe saw shows their reasons.
+        // If no probe could observe the fault, show why each could not.
         let probes = record.probes.filter {
             (phase == nil || $0.phase == phase || $0 == record.earlyEnd)
                 && (isVerbose || !$0.passed || record.isUnverified && $0.phase == .during)
@@ -94,7 +94,7 @@ package enum FaultText {
         return zip(probes, TextTable.lines(rows)).map { self.row($0.phase.rawValue, $1) }
     }
 
-    /// What the looks during a fault allow to be said of it: one that could not ask proves nothing.
+    /// The fault's outcome according to its probes; one that could not run proves nothing.
     private static func verdict(_ record: FaultRecord) -> String {
         guard record.outcome == .effective else {
             return record.outcome == .ineffective ? "DID NOT TAKE EFFECT" : "DID NOT HEAL"
@@ -119,15 +119,15 @@ package enum FaultText {
     }
 }
 
-/// A fault that was done but did not do what it is for: the lab cannot say anything about it.
+/// An injected fault did not take effect or did not heal, so the result is inconclusive.
 package struct FaultFailure: ExitCoded, Hashable {
-    /// One sentence that names the faults and the looks at them that failed.
+    /// One line for each fault, with its failed probes.
     package let description: String
 
     /// 2: inconclusive.
     package var exitCode: Int32 { 2 }
 
-    /// The failure of the faults among `records` that did not bite or did not heal; nil if none.
+    /// The failure of the faults among `records` that did not take effect or did not heal; nil if none.
     package init?(_ records: [FaultRecord]) {
         let failed = records.filter { $0.outcome != .effective }
         guard !failed.isEmpty else { return nil }

@@ -11,7 +11,7 @@ package struct VDSO: Sendable {
     package let length: Int
     private let image: ELFImage
 
-    /// That of this process.
+    /// Reads the vDSO of this process.
     package init() throws {
         let process = TracedProcess(.current)
         let mapping = try process.mapping(named: "[vdso]")

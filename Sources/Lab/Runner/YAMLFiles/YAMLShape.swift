@@ -88,7 +88,7 @@ package struct YAMLField: Sendable {
 }
 
 extension YAMLShape {
-    /// What to say after "expected".
+    /// The text that follows "expected" in an error message.
     package var expectation: String {
         switch self {
         case .text(let text):

@@ -90,8 +90,7 @@ enum UsageText {
         return " (\(isAcronym ? String(text) : text.prefix(1).lowercased() + text.dropFirst()))"
     }
 
-    /// What to say of a first word that is no command, with what was probably meant; nil when it is
-    /// one.
+    /// The error message for an unknown command, with a suggestion; nil if `word` is a command.
     private static func unknownCommand(_ word: String?) -> String? {
         let known = Tern.configuration.subcommands.compactMap { $0.configuration.commandName }
         guard let word, !word.hasPrefix("-"), !known.contains(word), word != "help" else {

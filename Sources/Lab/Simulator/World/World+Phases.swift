@@ -369,7 +369,7 @@ extension World {
         }
     }
 
-    /// What the history is held to: whatever it can show.
+    /// The history is checked for everything that it has evidence for.
     var expectations: Expectations {
         var expectations = Expectations.unspoken
         expectations.clockDriftMax = self.clockDriftMax

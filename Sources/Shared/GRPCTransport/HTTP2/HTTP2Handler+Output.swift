@@ -2,7 +2,7 @@ import CNGHTTP2
 import NIOCore
 
 extension HTTP2Handler {
-    /// Makes sure that what was submitted leaves in this loop turn.
+    /// Ensures that submitted frames are flushed in this turn of the event loop.
     final func setNeedsFlush() {
         // A read burst ends with a flush of its own.
         guard !self.isReading, !self.isFlushScheduled, !self.isClosed else { return }
@@ -13,7 +13,7 @@ extension HTTP2Handler {
         }
     }
 
-    /// Hands everything nghttp2 may send now to the channel, as far as the channel takes it.
+    /// Writes nghttp2's pending frames to the channel while the channel is writable.
     ///
     /// Output beyond the channel's high watermark stays inside nghttp2 as messages that have not
     /// been framed, so a peer that does not read costs no more than the watermark and what senders
@@ -34,15 +34,15 @@ extension HTTP2Handler {
         self.closeIfDone(context)
     }
 
-    /// The connection may now be idle or stalled for a long time.
+    /// Frees a large output buffer, because the connection may now be idle or stalled for a long time.
     private final func releaseOutput() {
         if self.output.capacity > Self.idleOutputBytesMax { self.output = ByteBuffer() }
         self.outputPaused()
     }
 
-    /// Goes on once the loop has looked at its other connections.
+    /// Resumes the flush after the event loop has polled its other connections.
     ///
-    /// It does so when it has run out of tasks, and a task that is due at once would keep it from that.
+    /// The loop polls only when it has no task to run, so an immediate task would prevent the poll.
     private final func flushLater() {
         if !self.isFlushScheduled {
             self.isFlushScheduled = true
@@ -56,7 +56,7 @@ extension HTTP2Handler {
                 self.loop.assumeIsolated().scheduleTask(in: .microseconds(50), resume)
             }
         }
-        // Calls that begin now would else have the next flush follow at once.
+        // This comes last, or the calls that it starts would schedule an immediate flush.
         self.flushed()
     }
 
@@ -117,7 +117,7 @@ extension HTTP2Handler {
         }
     }
 
-    /// nghttp2 asks how much of a stream's next DATA frame there is.
+    /// Tells nghttp2 the length of a stream's next DATA frame.
     final func readData(_ stream: HTTP2Stream, limit: Int, flags: inout UInt32) -> Int {
         let available = stream.outbound.byteCount
         if available == 0, !stream.outboundEnded {
@@ -133,7 +133,7 @@ extension HTTP2Handler {
         return count
     }
 
-    /// nghttp2 lets a DATA frame go: its nine header bytes, then `count` bytes of the stream.
+    /// Writes a DATA frame for nghttp2: its nine header bytes, then `count` bytes of the stream.
     final func writeData(
         _ stream: HTTP2Stream,
         frameHeader: UnsafePointer<UInt8>,
@@ -157,7 +157,7 @@ extension HTTP2Handler {
         return 0
     }
 
-    /// Tells nghttp2 that a stream it set aside has something to send or to end with.
+    /// Tells nghttp2 that a deferred stream has more data or has ended.
     final func resumeData(_ stream: HTTP2Stream) {
         if stream.isDataDeferred {
             stream.isDataDeferred = false

@@ -24,7 +24,7 @@ class HTTP2Handler: ChannelInboundHandler {
 
     /// How much a connection hands over before others have their turn.
     ///
-    /// A long answer whose reader keeps up would else hold the loop until its end, and with it every
+    /// A long answer whose reader keeps up would otherwise block the loop until it ends, and so every
     /// watch and every peer that shares the loop.
     static let turnBytesMax = 256 * 1024
 

@@ -3,7 +3,7 @@
 /// It is done on the event loop, so each kind has a limit.
 package struct VerificationWork: Equatable, Sendable {
     package var signatureChecks = 0
-    /// Those of the checks that `KnownSignatures` answered, which count against the limit too.
+    /// The signature checks that `KnownSignatures` answered, which count against the limit too.
     package var knownSignatures = 0
     /// Names that were checked against a CA's name constraints.
     package var constrainedNames = 0

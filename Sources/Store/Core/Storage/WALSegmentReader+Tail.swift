@@ -17,7 +17,7 @@ public enum WALTail: Hashable, Sendable {
 // one of these is damage to acknowledged bytes, and cutting it off would lose them silently:
 //
 //  - no zero sector in the record: its bytes changed in place;
-//  - a frame that does not agree with the record's own length field: a changed frame would else
+//  - a frame that does not agree with the record's own length field: a changed frame would otherwise
 //    reach into the zeros behind the log and look torn;
 //  - a state record that another record follows: our writer ends every batch with a state record,
 //    so that one was synced before the other was written. etcd writes a changed commit index

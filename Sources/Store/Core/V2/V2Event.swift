@@ -16,7 +16,7 @@ public struct V2Event: Equatable, Sendable {
 
     public var index: UInt64 { self.node.modified }
 
-    /// What it takes in a snapshot's text, about.
+    /// Its approximate size in a snapshot's text.
     var bytes: Int {
         V2Node.bytes(self.node.path, self.node.value)
             + (self.previous.map { V2Node.bytes($0.path, $0.value) } ?? 0)

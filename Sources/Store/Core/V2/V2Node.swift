@@ -11,7 +11,7 @@ public struct V2Node: Equatable, Sendable {
 
     var isDirectory: Bool { self.value == nil }
 
-    /// What a node takes in a snapshot's text, about.
+    /// A node's approximate size in a snapshot's text.
     static func bytes(_ path: V2Path, _ value: [UInt8]?) -> Int {
         160 + 2 * V2Text.quotedCount(path.bytes) + V2Text.quotedCount(value ?? [])
     }

@@ -19,7 +19,7 @@ struct V2Tree: Sendable {
     /// Also some that do not hold any more, but never as the first.
     private var expiries = Heap<Expiry>()
     private var expiringCount = 0
-    /// What it takes in a snapshot's text, about.
+    /// Its approximate size in a snapshot's text.
     private(set) var bytes = 0
 
     subscript(path: V2Path) -> V2Node? { self.nodes[path] }

@@ -9,7 +9,7 @@ import MVCC
 //     'j' address    a `ValueBlock`
 //     'k'     key    the rows of the bucket `key`; in format 3, a `RevisionBlock`
 //
-// One tree instead of one per bucket: a read needs no look at a table of trees, and a commit
+// One tree instead of one per bucket: a read needs no lookup in a table of trees, and a commit
 // writes one path more instead of two for each bucket it changes. `key` stands behind all others,
 // so that a new revision is appended to the whole tree.
 

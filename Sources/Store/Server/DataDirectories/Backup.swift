@@ -14,7 +14,7 @@ package struct Backup {
     package struct Status: Hashable, Sendable {
         /// The CRC-32C of all buckets' names and rows.
         package var hash: UInt32 = 0
-        /// That of the last row of a key.
+        /// The revision of the last key row.
         package var revision: Int64 = 0
         /// The number of keys that exist at the last revision.
         package var keys = 0

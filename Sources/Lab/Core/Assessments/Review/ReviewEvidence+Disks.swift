@@ -22,7 +22,7 @@ extension ReviewEvidence {
         }
         draft.doubts = [kills.first, idle]
         for (topic, role) in zip(Self.diskTopics, ["the leader", "a follower", "all members"]) {
-            // The steps after a kill or a failed recovery meet another cluster.
+            // A kill or a failed recovery changes the cluster, so later steps are not comparable.
             let ladder = self.attempts([topic]).prefix { self.kill(in: $0) == nil && !$0.hasFailed }
                 .filter { $0.isComplete && $0.hasRequests }
             guard let top = ladder.last else { continue }
@@ -55,7 +55,7 @@ extension ReviewEvidence {
             && self.vacancies(in: trial).isEmpty
     }
 
-    /// The highest sync time without harm, and the lowest with many failed requests and with an election.
+    /// Describes the longest harmless sync time, the shortest with many failures, and the shortest with an election.
     private func limits(of ladder: [Trial], upTo top: Trial) -> String {
         let harm = self.hasLeader ? "neither failed requests nor elections" : "no failed requests"
         let harmless = ladder.prefix(while: self.isHarmless)
@@ -91,7 +91,7 @@ extension ReviewEvidence.Trial {
             >= ReviewEvidence.noticeableShare
     }
 
-    /// The share in the table of events, unless only the workload's is noticeable.
+    /// The application's share of failed requests if it is noticeable, and otherwise the workload's.
     fileprivate var failureText: String {
         self.failures.share >= ReviewEvidence.noticeableShare
             ? "\(self.failures.text) of requests"

@@ -83,7 +83,7 @@ private struct RequestVerifier {
         }
     }
 
-    /// Those of what it compares and of both its branches, whichever was taken.
+    /// The permissions needed for its comparisons and for both branches, whichever was taken.
     private static func needs(_ operation: Operation, of history: History) -> [Need]? {
         var needs = history.allCompares(of: operation).map { history.comparisons[$0] }.map {
             Need(key: $0.key, rangeEnd: $0.rangeEnd, writes: false)

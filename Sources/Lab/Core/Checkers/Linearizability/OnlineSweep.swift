@@ -65,7 +65,7 @@ public struct OnlineSweep: Sendable {
         RevisionSweep.check(history, options: self.options)
     }
 
-    /// The operations that have ended since the last look, in order of their return.
+    /// The operations that have ended since the last call, in order of their return.
     private mutating func takeEnded(_ history: History) -> [OperationID] {
         self.open += self.nextID..<history.operations.count
         self.nextID = history.operations.count

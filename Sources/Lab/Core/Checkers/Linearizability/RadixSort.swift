@@ -4,7 +4,7 @@ enum RadixSort {
 
     /// The given positions in order of `key`; equal keys keep their order.
     ///
-    /// Input that is already in order, as times and revisions of a history mostly are, costs one look.
+    /// Input that is already in order, as times and revisions of a history mostly are, costs one pass.
     static func sorted(_ positions: [Int32], by key: (Int) -> Int64) -> [Int32] {
         guard let first = positions.first else { return [] }
         var keys: [UInt64] = []

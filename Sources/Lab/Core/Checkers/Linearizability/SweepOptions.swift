@@ -1,5 +1,5 @@
 public struct SweepOptions: Hashable, Sendable {
-    /// Whether a serializable read is held to what a linearizable one promises.
+    /// Whether a serializable read must meet the guarantees of a linearizable one.
     ///
     /// The expectation `linearizable` covers every read that was issued, however it was requested.
     /// When false, such a read must only agree with the store as it was at the read's revision.

@@ -2,9 +2,9 @@
 public enum Topology: Hashable, Sendable {
     /// Those from each of the one end to each of the other, and back unless `oneWay`.
     case between([Target], [Target], oneWay: Bool)
-    /// Those of each of these members to every other member, and to the clients if they are meant too.
+    /// The links from each of these members to every other member, and with `withClients` to the clients.
     case around([Target], withClients: Bool)
-    /// Those between members of different groups; members nobody names form one more group.
+    /// The links between members of different groups; unlisted members form one more group.
     case groups([[Target]])
     /// Those between two halves of the others, which only these members still reach.
     case bridge([Target])

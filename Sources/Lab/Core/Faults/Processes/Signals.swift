@@ -12,7 +12,7 @@ enum Signals {
 
     /// The fault that does what somebody expects of a signal that ends nothing; nil for the others.
     ///
-    /// A kill by them would be probed for a process that is gone, and never bite.
+    /// A kill with such a signal would never pass its probe, which expects the process to be gone.
     static func verb(insteadOf text: String) -> String? {
         let upper = text.uppercased()
         switch upper.hasPrefix("SIG") ? String(upper.dropFirst(3)) : upper {

@@ -2,11 +2,11 @@
 public enum FaultPhase: String, Codable, Hashable, Sendable, CaseIterable {
     /// It was asked for; nothing is known yet.
     case fired
-    /// It was done, and its probes say that it bites.
+    /// It was injected, and its probes say that it took effect.
     case bit
     /// It was undone, and its probes say that it is gone.
     case healed
-    /// A probe failed: it did not bite, or did not heal.
+    /// A probe failed: the fault did not take effect, or did not heal.
     case failed
 }
 

@@ -3,7 +3,7 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     public enum Phase: String, Codable, Hashable, Sendable, CaseIterable {
         /// Before it was done: the thing to be broken works.
         case before
-        /// While it lasts: it bites.
+        /// While it lasts: it has its effect.
         case during
         /// After it was healed: the thing works again.
         case after

@@ -14,7 +14,7 @@ struct FaultGenerator {
     let measure: Int
     /// Whether the members are those of a system.
     let isOnService: Bool
-    /// That of a dense nemesis.
+    /// The failover time of a dense nemesis.
     let failover: Int64?
     let strobesClocks: Bool
     /// For what only one kind needs.

@@ -2,20 +2,20 @@ import ClusterModel
 package import Histories
 import LabEvents
 
-/// A time in which the endpoint sent no new connection to an apiserver.
+/// A period in which the endpoint sent no new connection to an apiserver.
 package struct EndpointRemoval: Sendable, Hashable {
     package let apiserver: String
     /// Nil if it began before the history.
     package private(set) var start: Int64?
     /// Nil if it lasted to the end of the history.
     package private(set) var end: Int64?
-    /// Whether a check ended it, and not a restart of HAProxy.
+    /// Whether it ended with a passed health check, rather than a restart of HAProxy.
     private(set) var hasPassedCheck = false
     package private(set) var reason: String?
     /// The connections that were open at its start.
     package private(set) var connections: Int64?
 
-    /// Those of a history, in the order of their first events.
+    /// The removals in a history, in the order of their first events.
     package static func all(in history: History) -> [Self] {
         // A new HAProxy uses every apiserver, and does not log that.
         let restarts = history.events(of: ComponentEvent.self)

@@ -76,7 +76,7 @@ extension Sequence<RequestCount> {
 package struct FailedRequests: Sendable, Hashable {
     /// The workload's, by the member that got them; "" if the history does not name it.
     package var members: [String: RequestCount]
-    /// Those of an application with all endpoints; see `ApplicationView`.
+    /// The counts for an application with all endpoints; see `ApplicationView`.
     package var application: RequestCount
 
     package var total: RequestCount { self.members.values.sum }

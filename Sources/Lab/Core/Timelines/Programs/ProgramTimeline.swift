@@ -15,7 +15,7 @@ package struct ProgramTimeline: Sendable {
     /// In the order of their first events.
     package let instances: [String]
     package let holders: ProgramHolders
-    /// Those of `holders`, with their lengths.
+    /// The takeovers of `holders`, with their lengths.
     package let takeovers: [TimedTakeover]
     /// The longest time without an action of a program's instances, from the start of the load.
     ///

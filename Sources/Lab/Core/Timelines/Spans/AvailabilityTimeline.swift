@@ -17,7 +17,7 @@ package struct AvailabilityTimeline: Sendable, Hashable {
     package struct Span: Sendable, Hashable {
         package var time: Range<Int64>
         package var state: State
-        /// Those of an unknown span, and those that an excluded span would have if it counted.
+        /// Why the span is unknown; for an excluded span, why it would be unknown if it counted.
         package var reasons: [UnknownReason] = []
 
         var mayHaveServed: Bool {

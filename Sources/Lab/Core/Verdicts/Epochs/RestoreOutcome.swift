@@ -22,7 +22,7 @@ package struct RestoreOutcome: Sendable, Hashable {
     package var timeToResume: Int64?
     /// The number of watchers that resumed or continued after the restore.
     package var watchers: Int
-    /// Those of them that were not notified of a rollback that affected them.
+    /// The watchers that were not notified of a rollback that affected them.
     package var silentWatchers: [SilentWatcher]
 
     /// The outcomes of the restores whose backups are known.

@@ -2,7 +2,7 @@ import Faults
 package import Histories
 import LabEvents
 
-/// How a history's header says what its run is held to: one field, a word for each promise.
+/// How a history's header records the run's expectations: one field, a word for each promise.
 ///
 ///     "expected":"linearizable lostAcks=0 newLeaderWithin=8s agreement operations=100"
 extension Expectations {

@@ -82,7 +82,7 @@ package struct Expectations: Sendable, Hashable {
     /// What a run promises whose file promises nothing.
     package init() {}
 
-    /// What a history is held to of which nobody said what it promised: whatever it can show.
+    /// The expectations for a history that declares none: all that it has evidence for.
     package static var unspoken: Expectations {
         var expectations = Expectations()
         expectations.watch = true

@@ -9,7 +9,7 @@ struct Figure {
     /// The subject of a sentence, such as "The longest write outage".
     var noun: String
     var bounds: Bounds
-    /// That of a time.
+    /// The resolution, if the figure is a time.
     var resolution = TimeResolution.fine
     /// Nil for a time, whose bounds are shown.
     var observed: ExpectationResult.Observation?

@@ -4,10 +4,10 @@ package import ClusterModel
 package import Faults
 import Platform
 
-/// Does faults to a running cluster, finds out whether they bite, and undoes them.
+/// Injects faults into a running cluster, verifies that they take effect, and heals them.
 ///
-/// Targets by role are resolved when the fault fires. Each fault is probed before it is done (what
-/// it is to break works), while it lasts (it bites) and after its end (it is gone); the record says
+/// Targets by role are resolved when the fault fires. Each fault is probed before injection (its
+/// target works), while it lasts (it has its effect) and after the heal (it is gone); the record says
 /// which probe failed. Faults may overlap: their link rules compose, and a member killed or paused
 /// by two faults returns with the last of them. Where another fault stands in the way of a probe,
 /// the probe says so and judges by what can still be seen.
@@ -117,7 +117,7 @@ package actor FaultInjector {
     /// Whether a fault is active that will end by itself.
     package var hasTimedFault: Bool { self.active.contains { $0.duration != nil } }
 
-    /// Does a fault and returns when it is known whether it bites.
+    /// Injects a fault, and returns once its probes show whether it took effect.
     ///
     /// - Parameters:
     ///   - fault: What to do, with targets by role.
@@ -316,7 +316,7 @@ package actor FaultInjector {
     /// Undoes all of them before it probes any, so that none stands in another's way.
     private func undoAndProbe(_ ids: [Int]) async -> [FaultRecord] {
         let wanted = ids.filter { self.fault($0) != nil }
-        // Whether it bites has to be known first.
+        // The probes must first show whether it took effect.
         for id in wanted { await self.wait(for: id) { !$0.isProbed } }
         let requested = MonotonicClock.now()
         await self.recheck(wanted)

@@ -8,7 +8,7 @@ struct LossProbe {
 
     /// The number of datagrams to send: enough to lose 50 on average.
     let count: Int
-    /// The plausible numbers of lost datagrams: six standard deviations around the mean, which excludes zero.
+    /// The plausible numbers of lost datagrams: within six standard deviations of the mean, and never zero.
     let expected: ClosedRange<Int>
 
     init(permille: Int) {
@@ -35,7 +35,7 @@ struct LossProbe {
         }
     }
 
-    /// Returns the number that arrived; each is numbered, because a reordering may duplicate it.
+    /// Returns how many distinct datagrams arrived; they are numbered because reordering may duplicate them.
     private static func send(
         _ count: Int,
         _ source: Place,
@@ -69,7 +69,7 @@ struct LossProbe {
         return received.count
     }
 
-    /// A socket of a type that is bound to a free port, and its address.
+    /// Opens a socket of this type on a free port, and returns it with its address.
     static func open(_ type: Int32, at place: Place) throws -> (Int32, SocketEnd) {
         try place.namespace.enter {
             let descriptor = socket(AF_INET, type | Int32(SOCK_CLOEXEC.rawValue), 0)

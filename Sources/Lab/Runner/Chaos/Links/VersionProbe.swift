@@ -31,7 +31,7 @@ final class VersionProbe: SocketUser {
     private var isAsked = false
     private var done: CheckedContinuation<VersionAnswer, Never>?
 
-    /// Asks once, and returns what came of it within `limit`.
+    /// Asks once, and returns the result within `limit`.
     ///
     /// - Parameters:
     ///   - target: Whom to ask.

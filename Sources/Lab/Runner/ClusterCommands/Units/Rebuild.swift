@@ -11,7 +11,7 @@ struct Rebuild: Sendable {
     let directory: ClusterDirectory
     var progress: @Sendable (String) -> Void = { _ in }
 
-    /// Throws if the restore would be refused, which must be known before any member stops.
+    /// Throws if the restore would be refused; call it before stopping any member.
     static func check(_ cluster: ResolvedCluster, without lostHosts: [String] = []) async throws {
         try SnapshotFromFiles.checkPrograms()
         for member in cluster.members where !lostHosts.contains(member.host) {
@@ -31,7 +31,7 @@ struct Rebuild: Sendable {
 
     /// Gives all members the newest data of the source, if the planner allows that.
     ///
-    /// The caller has the hosts' lock.
+    /// The caller must hold the hosts' lock.
     func run(
         from source: RestoreSource,
         isForced: Bool,

@@ -45,7 +45,7 @@ extension ClusterSpec {
         problems += self.contradictions()
     }
 
-    /// What would else be told only once the rest is mended: contradictions in what is derived, and
+    /// Problems that would otherwise show only once the rest is fixed: conflicting derived values, and
     /// flags that the store refuses.
     ///
     /// Where something about the members' places did not fit its key, what is derived from them is in

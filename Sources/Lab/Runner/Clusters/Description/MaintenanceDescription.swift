@@ -61,7 +61,7 @@ enum MaintenanceDescription {
 }
 
 extension Maintenance {
-    /// The same with a function applied to each command, which also gets the command's key.
+    /// A copy with each command transformed; `transform` gets the command and its key.
     func mappingCommands(_ transform: ([String], String) throws -> [String]) rethrows -> Maintenance
     {
         var mapped = self

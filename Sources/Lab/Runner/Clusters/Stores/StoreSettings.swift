@@ -16,7 +16,7 @@ package struct StoreSettings: Sendable {
             )
             let name = String(parts[0])
             var value = parts.count == 2 ? String(parts[1]) : "true"
-            // The store takes no operands, so a word that is no flag is a value.
+            // The store takes no operands, so any word that is not a flag is a value.
             if parts.count == 1, let next = rest.first, next.prefixMatch(of: /--?[a-zA-Z]/) == nil {
                 value = rest.removeFirst()
             }
@@ -28,7 +28,7 @@ package struct StoreSettings: Sendable {
         }
     }
 
-    /// Adds the flag that a variable stands for, unless the command line has it.
+    /// Adds a flag from an environment variable, unless the command line sets it.
     package mutating func add(_ flag: ServerFlag) {
         if self.flags[flag.name] == nil { self.flags[flag.name] = flag.value }
     }

@@ -61,7 +61,7 @@ extension Experiment {
             over: Experiment(name: name, file: file, clusterFile: clusterFile ?? ""),
             &problems
         )
-        // The faults are held to the load's length, so that has to be known first.
+        // The faults are checked against the load's length, so that has to be known first.
         experiment.duration = duration ?? experiment.duration
         let option = duration == nil ? "duration:" : "--duration"
         let setting = "\(option) \(SpanText.print(experiment.duration))"
@@ -192,7 +192,7 @@ extension Experiment {
             )
         }
         self.disturbance = .nemesis(drawing)
-        // Nor is it held to times that are wrong themselves.
+        // Nor is it checked against times that are wrong themselves.
         let isUnderstood = problems.count == count
         if isUnderstood, let length, let problem = self.tooShort(for: drawing, length) {
             problems.append(nemesis.problem(problem))

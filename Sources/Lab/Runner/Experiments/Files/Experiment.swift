@@ -114,7 +114,7 @@ package struct Experiment: Sendable, Hashable {
         }
     }
 
-    /// What a run of it is held to: its promises, and that a tenth of what was asked for was
+    /// The expectations of a run: the declared ones, and that a tenth of the planned requests were
     /// acknowledged, or a hundred operations, whichever is less.
     package var held: Expectations {
         var expectations = self.expectations

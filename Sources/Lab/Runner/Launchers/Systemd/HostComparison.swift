@@ -24,7 +24,7 @@ package struct HostComparison: Sendable {
     private(set) var unknownChange: String?
     /// The units that exist, and should not.
     private(set) var obsoleteUnits: [String] = []
-    /// Those of them in which a former member still runs.
+    /// The obsolete units in which a former member still runs.
     private var obsoleteMembers: [String] = []
     /// Whether an installed cluster would not start at boot.
     private(set) var isDisabled = false

@@ -8,7 +8,7 @@ package enum SSHLogin {
     private static let names = ["SSH_AUTH_SOCK", "KRB5CCNAME"]
     private static let adopted = Mutex<[String: String]?>(nil)
 
-    /// Those of this process.
+    /// The login variables of this process.
     package static var own: [String: String] {
         Environment.all().filter { Self.names.contains($0.key) }
     }

@@ -9,7 +9,7 @@ struct ExcerptTimes {
     private static let notableMax = 120
     private static let regularMax = 40
 
-    /// Those of violations, faults and changes of the leader, the most important first.
+    /// The times of violations, faults and changes of the leader, the most important first.
     private let notable: [Int64]
     private let duration: Int64
 

@@ -5,8 +5,8 @@ import Histories
 import Verdicts
 
 extension Expectations {
-    /// What a simulated run is held to that does not say how its members' clocks ran: whatever it can
-    /// show without them.
+    /// The expectations for a simulated run that does not record how its members' clocks ran: all
+    /// that can be checked without the clocks.
     static var simulated: Expectations {
         var expectations = Expectations.unspoken
         expectations.clockDriftMax = 0.999_999
@@ -14,7 +14,7 @@ extension Expectations {
     }
 }
 
-/// What `verdict.json` tells of a run whose history does not say what it was held to: those recorded
+/// The `verdict.json` of a run whose history lacks its expectations, because it was recorded
 /// before the header had the field `expected`.
 struct FormerVerdict: Decodable {
     private struct Run: Decodable {
@@ -57,7 +57,7 @@ struct FormerVerdict: Decodable {
         self = read
     }
 
-    /// What the run was held to; nil for a simulation, which says no expectations.
+    /// The run's expectations; nil for a simulation, which records none.
     var expectations: Expectations? {
         guard !self.promises.isEmpty else { return nil }
         var expectations = Expectations()

@@ -85,7 +85,7 @@ package struct RunFiles: Sendable {
         return RunReport(evaluation, details: details).listing(self.artefacts())
     }
 
-    /// The run's history, with what its directory says it is held to.
+    /// The run's history, with the expectations recorded in its directory.
     package func record() throws(UnusableFile) -> RunRecord {
         self.record(of: try HistoryFile.read("\(self.path)/history.jsonl"))
     }

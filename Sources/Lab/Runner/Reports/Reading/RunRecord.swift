@@ -7,7 +7,7 @@ package import Verdicts
 package struct RunRecord: Sendable {
     package var history: History
     package var expectations: Expectations
-    /// Whether somebody said what it is held to; otherwise it is held to whatever it can show.
+    /// Whether its expectations were declared; otherwise it is checked for all that it has evidence for.
     package private(set) var isHeld: Bool
     private(set) var details: RunDetails
     /// What is known about the run and does not follow from its history.

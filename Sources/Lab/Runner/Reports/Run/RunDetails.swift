@@ -31,7 +31,7 @@ package struct RunDetails: Sendable, Hashable {
     package var artefacts: [Artefact] = []
     /// The store flags that the user set.
     ///
-    /// That of a single member is named `MEMBER:NAME`, and a setting of a system's client `client:NAME`.
+    /// A single member's flag is named `MEMBER:NAME`, and a setting of a system's client `client:NAME`.
     package var flags: [String: String] = [:]
     package var electionBound: ElectionBound?
     /// The user's name and description of the experiment.

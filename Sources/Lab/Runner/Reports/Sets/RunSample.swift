@@ -49,7 +49,7 @@ package struct FaultSample: Sendable, Codable {
     var sharesFailedRequests: Bool?
     var failedRequestsAfter5s: RequestCount?
     var failedRequests: RequestCount?
-    /// Those of an application with all endpoints; nil in the files of older versions.
+    /// The counts for an application with all endpoints; nil in the files of older versions.
     var applicationRequests: RequestCount?
 
     package init(fault: String, times: [String: Int64]) {
@@ -136,7 +136,7 @@ package struct RunSample: Sendable, Codable {
     /// The elections of each limited service; nil unless a system has several with a leader.
     package var serviceSamples: [TimeSamples]?
     package var failedRequests: RequestCount?
-    /// Those of an application with all endpoints; nil in the files of older versions.
+    /// The counts for an application with all endpoints; nil in the files of older versions.
     package var applicationRequests: RequestCount?
     package var remarks: [String]?
     package var caveats: [Caveat]?

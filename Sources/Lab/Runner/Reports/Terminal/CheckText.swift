@@ -6,7 +6,7 @@ import ResultText
 import Timelines
 package import Verdicts
 
-/// What `tern check` says: of a run what it was held to and what came of that, of any other history
+/// The output of `tern check`: a run's expectations and their results, or for any other history,
 /// what the checkers found.
 package struct CheckText: Sendable {
     package let evaluation: RunEvaluation
@@ -23,7 +23,7 @@ package struct CheckText: Sendable {
         return ([self.words.counts] + self.evaluation.result.lines).joined(separator: "\n")
     }
 
-    /// The checkers' words, and what else is known of the history.
+    /// The text for a history without expectations: the checkers' results, then any other facts.
     private var bareText: String {
         let text = self.words.text
         let outcome = self.evaluation.outcome
@@ -37,7 +37,7 @@ package struct CheckText: Sendable {
         return ([text] + others + restores + self.evaluation.remarks).joined(separator: "\n")
     }
 
-    /// One object with the same content.
+    /// The content of `text` as one JSON object.
     package var json: String {
         var more = [
             ("status", JSONText.string(self.evaluation.status.rawValue)),
@@ -55,7 +55,7 @@ package struct CheckText: Sendable {
         return self.words.json(with: more)
     }
 
-    /// The checkers' own words; a history in which nothing was answered is called neither good nor bad.
+    /// The checkers' results as text; a history without an answered operation is unknown, not valid.
     private var words: VerdictText {
         var checks = self.evaluation.checks
         if checks.sweep.ok == 0, checks.sweep.verdict == .valid,

@@ -51,7 +51,7 @@ struct ExperimentGenerator {
     private(set) var focus = SearchFocus.broad
     /// Whether the faults follow each other on a healthy cluster, instead of overlapping.
     private let isSequential: Bool
-    /// That of a store, in nanoseconds, once its flags are drawn.
+    /// The store's election timeout in nanoseconds, once its flags are drawn.
     private(set) var electionTimeout: Int64 = 0
     let seed: UInt64
     let attempt: Int

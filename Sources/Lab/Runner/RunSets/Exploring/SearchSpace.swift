@@ -33,7 +33,7 @@ package struct SearchSpace: Sendable {
     /// Whether ternd runs because this machine has no etcd.
     private(set) var substitutesStore = false
     private(set) var promises: Promises?
-    /// Those of the user's experiment.
+    /// The programs of the user's experiment.
     private(set) var programs: [Program] = []
     /// The assignment of the variable that selected etcd, with a space after it.
     private(set) var environment: String?

@@ -49,7 +49,7 @@ package struct RunOutcomeText {
 
     private var isAssessment: Bool { self.report.overview.review != nil }
 
-    /// Those of an assessment would fill several screens.
+    /// Omits an assessment's tables, which would fill several screens.
     private func tables(isDetailed: Bool, notes: [String]) -> TerminalReport.Tables {
         let sections = self.isAssessment ? [] : self.report.terminalSections(isDetailed: isDetailed)
         return TerminalReport.Tables(sections: sections, notes: notes)

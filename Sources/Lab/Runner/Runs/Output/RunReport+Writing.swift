@@ -7,8 +7,8 @@ extension RunReport {
     /// Writes the report in all its forms, so that none says what another does not; the page last,
     /// because it lists the other files.
     ///
-    /// Where only `verdict.json` tells what the run was held to, as former versions left it, that file
-    /// stays.
+    /// Keeps `verdict.json` if only that file has the run's expectations, as in runs of older
+    /// versions.
     package func write(to directory: RunDirectory) throws {
         let isHeld = Expectations.recorded(in: self.history) != nil
         for form in ReportForm.allCases where form != .html && (form != .json || isHeld) {

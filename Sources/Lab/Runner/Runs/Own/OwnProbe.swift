@@ -9,10 +9,10 @@ import Workloads
 /// A further client would stop in the middle of its work, and another process lacks what belongs to the
 /// connection. Either could hold or lose a lock, and make a checker convict a healthy system.
 struct OwnProbe: Sendable {
-    /// The number of requests after which it takes it that the generator has none of the wanted class.
+    /// After this many requests, the probe assumes that the generator has none of the wanted class.
     static let requestsMax = 200
 
-    /// That of the load's client, from 1.
+    /// The number of the load's client, counted from 1.
     private let number: Int
     private let client: OwnClient
     private let generator: OwnGenerator

@@ -26,7 +26,7 @@ actor ElectionWatch {
     private struct WatchEnded: Error {}
 
     private static let readInterval = Duration.milliseconds(50)
-    /// Those of ten seconds; an event that arrives later has an unknown start.
+    /// Ten seconds of reads; an event that arrives later has an unknown start.
     private static let readsMax = 200
 
     private let session: RunSession

@@ -252,7 +252,7 @@ struct SystemTarget: LoadTarget {
             "\(problem), and the workload has no client at \(unreached.joined(separator: ", ")) (see the keys clients and clientPinning)"
     }
 
-    /// That of the lab's client, or of the client with which an own workload is probed.
+    /// The defect of the lab's client, or of the client with which an own workload is probed.
     private func defect(of client: SystemClient, at member: ResolvedMember) async -> String? {
         if let defect = await client.defect { return defect }
         for own in self.ownClients.all.withLock({ $0.values.compactMap { $0[member.name] } }) {

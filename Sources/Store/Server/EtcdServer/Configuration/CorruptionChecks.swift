@@ -4,7 +4,7 @@ package struct CorruptionChecks: Sendable {
     let isAtStart: Bool
     /// Nanoseconds between a leader's checks; nil for none.
     let interval: Int64?
-    /// Nanoseconds between its looks for a compaction that has not been checked; nil for none.
+    /// Nanoseconds between its polls for a compaction that has not been checked; nil for none.
     let compactionInterval: Int64?
 
     init(_ values: FlagValues) {

@@ -3,12 +3,12 @@
 /// A tick is a fraction of the heartbeat, so that election timeouts of several members, which are
 /// drawn in ticks, seldom collide.
 package struct MemberTiming: Equatable {
-    /// Milliseconds of a tick; divides a second.
+    /// The length of a tick in milliseconds; a divisor of 1,000.
     package let tickMilliseconds: Int
     package let electionTicks: Int
     package let heartbeatTicks: Int
 
-    /// Ticks in a heartbeat, about.
+    /// The approximate number of ticks per heartbeat.
     private static let fineness = 5
 
     package init(heartbeatMilliseconds: Int, electionMilliseconds: Int) {
@@ -24,7 +24,7 @@ package struct MemberTiming: Equatable {
 
     package var ticksPerSecond: Int { 1_000 / self.tickMilliseconds }
 
-    /// Ticks of a span, at least one.
+    /// Converts a duration to ticks; at least one.
     package func ticks(nanoseconds: Int64) -> UInt64 {
         UInt64(max(1, nanoseconds / (Int64(self.tickMilliseconds) * 1_000_000)))
     }

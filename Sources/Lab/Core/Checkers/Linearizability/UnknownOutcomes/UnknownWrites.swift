@@ -19,7 +19,7 @@ struct UnknownWrites: Sendable {
     var guardedPuts: [GuardedKey: Class] = [:]
     /// Everything else, one by one, in order of call.
     var others: [Int32] = []
-    /// Those of them that may put each key, in order of call.
+    /// For each key, the `others` that may put it, in order of call.
     private(set) var othersOfKey: [Int: [Int32]] = [:]
     /// Whether each operation of the history is spent; those of a class are counted there instead.
     var isSpent: [Bool] = []
