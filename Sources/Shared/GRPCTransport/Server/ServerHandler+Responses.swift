@@ -239,8 +239,8 @@ extension ServerHandler {
 
     /// The HTTP/2 error that stands for a status which cannot be sent.
     ///
-    /// Clients report REFUSED_STREAM as Unavailable and may repeat the call. That is safe only for an
-    /// answer in pieces, which must belong to a read. A repeated read also learns if it is out of range.
+    /// Clients report REFUSED_STREAM as Unavailable and may repeat the call. So the answer to a write
+    /// must never be ended with Unavailable or OutOfRange. A repeated read also learns if it is out of range.
     private static func resetCode(_ call: ServerCall, _ failure: GRPCError?) -> nghttp2_error_code {
         switch failure?.code {
         case .resourceExhausted?: NGHTTP2_ENHANCE_YOUR_CALM

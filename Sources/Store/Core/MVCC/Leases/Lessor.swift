@@ -139,7 +139,9 @@ extension Lessor {
         guard self.queue.count > 2 * self.leases.count + 64 else { return }
         self.queue = Heap()
         for id in self.leases.keys.sorted() {
-            if let tick = self.leases[id]?.queued { self.queue.insert(Deadline(tick: tick, id: id)) }
+            if let tick = self.leases[id]?.queued {
+                self.queue.insert(Deadline(tick: tick, id: id))
+            }
         }
     }
 
