@@ -81,10 +81,11 @@ extension EtcdClient {
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async -> Login.Outcome {
+        let timeout = max(self.options.timeout, self.options.loginTimeout)
         let end: NIODeadline =
             switch self.options.mode {
             // It may serve the calls that come after a short one.
-            case .lab: max(deadline, .now() + TimeAmount(self.options.timeout))
+            case .lab: max(deadline, .now() + TimeAmount(timeout))
             // A member that hangs must not eat the whole time of a write.
             case .application(let policy): .now() + TimeAmount(policy.attemptTimeout)
             }

@@ -121,6 +121,30 @@ struct LoginTests {
     }
 
     @Test
+    func `a login that outlasts its call serves a later one`() async throws {
+        let etcd = try await EtcdFixture.start(flags: ["--bcrypt-cost=12"])
+        defer { etcd.stop() }
+        let admin = etcd.members[0].client { $0.timeout = .seconds(60) }
+        _ = try await admin.userAdd(AuthUserAddRequest(name: "root", password: "sesame"))
+        _ = try await admin.userGrantRole(AuthUserGrantRoleRequest(user: "root", role: "root"))
+        _ = try await admin.authEnable(AuthEnableRequest())
+        await admin.shutdown()
+
+        let client = etcd.members[0].client {
+            $0.mode = .lab
+            $0.credentials = EtcdCredentials(name: "root", password: "sesame")
+            $0.timeout = .milliseconds(80)
+            $0.loginTimeout = .seconds(60)
+        }
+        #expect(
+            try await eventually(within: .seconds(60)) {
+                (try? await client.range(RangeRequest(key: [1]))) != nil
+            }
+        )
+        await client.shutdown()
+    }
+
+    @Test
     func `a keep-alive that is refused, and a watch that is ended, go on with a login`()
         async throws
     {

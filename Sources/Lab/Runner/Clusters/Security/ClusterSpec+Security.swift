@@ -12,7 +12,7 @@ extension ClusterSpec {
         ].map(port.flag)
     }
 
-    /// etcd's default, about a tenth of a second; each step doubles it, and the observer waits half a second.
+    /// etcd's default, about a tenth of a second; each step doubles it, and the lab's calls wait half a second.
     private static let bcryptCostMax = 10
 
     func securityProblems() -> [YAMLProblem] {

@@ -94,6 +94,8 @@ package final class MemberClients: Sendable {
         access.client(of: member, way: .direct, group: .singletonMultiThreadedEventLoopGroup) {
             // A member that takes longer is reported as silent, and asked again.
             $0.timeout = .milliseconds(500) + access.cluster.longestRoundTrip * 2
+            // A busy member hashes a password for longer, and each abandoned login would slow the next.
+            $0.loginTimeout = .seconds(5)
             change(&$0)
         }
     }
