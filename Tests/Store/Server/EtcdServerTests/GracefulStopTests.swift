@@ -4,6 +4,32 @@ import TestSupport
 import Testing
 
 @Suite struct GracefulStopTests {
+    /// A pipe that is read in steps keeps the download going for over a second after the signal.
+    @Test(arguments: [false, true])
+    func `a snapshot that is being read is completed`(overGRPC: Bool) async throws {
+        let member = try MovingMember()
+        let pid = try member.stage.start("a", member.command("ternd", ["--client-threads=1"]))
+        try await member.stage.hear("a", Stage.ready)
+        try await member.put(0..<20, bytes: 1 << 20)
+        let request =
+            overGRPC
+            ? "--http2-prior-knowledge -HContent-Type:application/grpc --data-binary @empty "
+                + "\(member.client)/etcdserverpb.Maintenance/Snapshot"
+            : "-d{} \(member.client)/v3/maintenance/snapshot"
+        let script = #"""
+            set -o pipefail; printf '\0\0\0\0\0' > empty
+            curl -sS --noproxy '*' \#(request) | {
+                head -c 1 > /dev/null; kill \#(pid)
+                for step in 1 2 3 4; do head -c 1000000 > /dev/null; sleep 0.3; done
+                wc -c
+            }
+            """#
+        let result = try await member.stage.run(["bash", "-c", script])
+        #expect(result.status == 0, "\(result.errors)")
+        let restBytes = Int(result.output.filter(\.isNumber)) ?? 0
+        #expect(restBytes > (20 << 20) - 4_000_000)
+    }
+
     @Test func `Go clients with a password keep their watches while their only member restarts`()
         async throws
     {

@@ -33,6 +33,9 @@ final class SnapshotStream: StreamHandler {
     func received(_ message: ByteBuffer) {}
 
     func requestsEnded() {
+        // The share shows a graceful stop that the client reads. It is empty, so it is never ended for room.
+        let account = ResponseAccount(.largeRead, of: .init(of: self.stream.context))
+        self.stream.hold(self.member.budget.share(0, in: account))
         // What was answered so far must be in the file.
         self.member.ask(.commitBarrier, by: self.member.caller(self.stream.context)) { outcome in
             if case .failed(let error) = outcome {
