@@ -1,4 +1,5 @@
 import EtcdAPI
+import Platform
 import TestSupport
 import Testing
 
@@ -33,6 +34,11 @@ import Testing
         }
         #expect(try await member.status().header?.revision == 1)
         #expect(askHTTP(member.clientPort, "GET /v2/keys/k").hasPrefix("404 "))
+        let log = try Files.readText(member.logPath)
+        let lines = log.split(separator: "\n").filter { $0.contains("not allowed by --cors") }
+        #expect(lines.first?.contains("page.example") == true)
+        // There were 17 refusals; a slow machine may need more than one pause for them.
+        #expect(lines.count < 8)
     }
 
     @Test(arguments: [("https://page.example", "403"), ("*", "200")])

@@ -28,6 +28,7 @@ final class Member {
     let database: LMDBDatabase
     let disk: FileDisk
     let directory: MemberDirectory
+    private(set) lazy var originCheck = OriginCheck(self.configuration.origins, self.logger)
     let logThread = WorkThread()
     let databaseThread = WorkThread()
     /// Writes and reads of whole files: received and sent snapshots.

@@ -29,7 +29,7 @@ enum GRPCAdapter {
         by member: any MemberAccess
     ) -> GRPCError? {
         guard let origin = context.metadata.first("origin") else { return nil }
-        return member.configuration.origins.refusal(of: origin).map {
+        return member.originCheck.refusal(of: origin, from: context.peer).map {
             GRPCError(code: .permissionDenied, message: $0)
         }
     }

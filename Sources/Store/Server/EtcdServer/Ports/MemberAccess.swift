@@ -9,6 +9,7 @@ protocol MemberAccess: AnyObject {
     typealias HTTPHandler = @Sendable (Member, HTTPReply) -> any HTTPReader
 
     var configuration: ServerConfiguration { get }
+    var originCheck: OriginCheck { get }
     /// The connection's loop, and its pacer.
     var loop: any EventLoop { get }
     var pacer: LoopPacer { get }

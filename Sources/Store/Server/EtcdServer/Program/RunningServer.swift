@@ -134,7 +134,8 @@ final class RunningServer: Sendable {
         guard let member = self.member.value else { throw ChannelError.ioOnClosedChannel }
         try HTTPConnection.serve(channel) { request, reply in
             BodilessReader {
-                if let refusal = member.configuration.origins.refusal(of: request.origin) {
+                if let refusal = member.originCheck.refusal(of: request.origin, from: request.peer)
+                {
                     return reply.send(.text(403, refusal))
                 }
                 HTTPRoute.serve(request, of: HTTPRoute.probes, by: member, reply.send)

@@ -24,7 +24,7 @@ struct ClientRouter {
             return BodilessReader { reply.send(refusal) }
         }
         let (origin, origins) = (request.origin, self.member.configuration.origins)
-        if let refusal = origins.refusal(of: origin) {
+        if let refusal = self.member.originCheck.refusal(of: origin, from: request.peer) {
             return BodilessReader { reply.send(.text(403, refusal)) }
         }
         reply.headers = self.permission(for: origin)

@@ -4,6 +4,7 @@ import NIOCore
 /// The two queues between one client thread and the consensus thread.
 final class MemberLink: Sendable {
     let member: NIOLoopBound<Member>
+    let originCheck: OriginCheck
     let clientLoop: any EventLoop
     /// While it is full, the thread reads no requests.
     let toMember: LoopQueue
@@ -13,6 +14,7 @@ final class MemberLink: Sendable {
     /// For the consensus thread.
     init(_ member: Member, clientPacer: NIOLoopBound<LoopPacer>) {
         self.member = NIOLoopBound(member, eventLoop: member.loop)
+        self.originCheck = member.originCheck
         self.clientLoop = clientPacer.eventLoop
         let memberPacer = NIOLoopBound(member.pacer, eventLoop: member.loop)
         self.toMember = LoopQueue(from: clientPacer, to: memberPacer, bytesMax: 1 << 20)

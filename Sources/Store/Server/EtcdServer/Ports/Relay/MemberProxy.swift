@@ -8,6 +8,7 @@ final class MemberProxy: MemberAccess {
     private let link: MemberLink
 
     var loop: any EventLoop { self.link.clientLoop }
+    var originCheck: OriginCheck { self.link.originCheck }
 
     init(_ link: MemberLink, _ configuration: ServerConfiguration, pacer: LoopPacer) {
         self.link = link
