@@ -41,10 +41,15 @@ struct Failure: Error, CustomStringConvertible {
     init(_ error: any Error, _ status: Status = .error) {
         switch error {
         case let failure as Failure: self = failure
-        case let error as EtcdClientError: self.init(error.sentence, status)
+        case let error as EtcdClientError: self.init(error.sentence(hint: error.hint), status)
         case is CancellationError: self.init("context canceled", status)
         default: self.init("\(error)", status)
         }
+    }
+
+    /// The end of a stream that has delivered data, which proves that its endpoint is the right one.
+    init(interruptedBy error: EtcdClientError) {
+        self.init(error.sentence(hint: ""), .interrupted)
     }
 
     static func usage(_ sentence: String) -> Failure { Failure(sentence, .usage) }
@@ -72,7 +77,7 @@ struct Failure: Error, CustomStringConvertible {
 
 extension EtcdClientError {
     /// etcd's own words, or those of etcdctl for an answer that never came, with the cause that it hides.
-    fileprivate var sentence: String {
+    fileprivate func sentence(hint: String) -> String {
         let doubt = self.mayHaveHappened ? "; the request may have taken effect" : ""
         switch (self.origin, self.code) {
         case (.server, _) where self.etcdError != nil: return self.message + doubt
@@ -83,16 +88,16 @@ extension EtcdClientError {
             let address = "\(self.endpoint.host):\(self.endpoint.port): "
             let cause = self.message.replacing(address + address, with: address)
             let place = cause.contains(self.endpoint.host) ? "" : "\(self.endpoint): "
-            return "context deadline exceeded: \(place)\(cause)\(self.hint)\(doubt)"
+            return "context deadline exceeded: \(place)\(cause)\(hint)\(doubt)"
         default:
             let code = self.code == .cancelled ? "Canceled" : "\(self.code)"
             return "rpc error: code = \(code.prefix(1).uppercased())\(code.dropFirst())"
-                + " desc = \(self.message)\(self.hint)\(doubt)"
+                + " desc = \(self.message)\(hint)\(doubt)"
         }
     }
 
     /// For what a port says that is not the one meant.
-    private var hint: String {
+    fileprivate var hint: String {
         if self.message.contains("SETTINGS expected") {
             return "; this may be a peer port, or not an etcd endpoint"
         }

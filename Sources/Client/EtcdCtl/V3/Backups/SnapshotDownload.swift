@@ -1,6 +1,7 @@
 import DataDirectories
 import EtcdAPI
 import EtcdClient
+import GRPCTransport
 import Platform
 import StorePlatform
 
@@ -25,15 +26,19 @@ enum SnapshotDownload {
         // A stream is not tried again elsewhere; this moves on to a member that has a leader.
         if client.endpoints.count > 1 { _ = try await client.status() }
         var pieces = try await client.snapshot().makeAsyncIterator()
-        while let piece = try await pieces.next() {
-            try file.write(piece.blob)
-            size += piece.blob.count
-            onBytes(piece.blob.count)
-            progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
-            if version.isEmpty { version = piece.version }
-            tail += piece.blob
-            tail.dropLast(self.hashBytes).withUnsafeBytes(digest.update)
-            tail = tail.suffix(self.hashBytes)
+        do {
+            while let piece = try await pieces.next() {
+                try file.write(piece.blob)
+                size += piece.blob.count
+                onBytes(piece.blob.count)
+                progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
+                if version.isEmpty { version = piece.version }
+                tail += piece.blob
+                tail.dropLast(self.hashBytes).withUnsafeBytes(digest.update)
+                tail = tail.suffix(self.hashBytes)
+            }
+        } catch let error as EtcdClientError where size > 0 && error.code == .unavailable {
+            throw Failure(interruptedBy: error)
         }
         guard tail == digest.finish() else {
             throw Failure(
