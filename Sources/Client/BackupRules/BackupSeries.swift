@@ -13,6 +13,8 @@ package struct BackupSeries: Sendable {
         /// A baseline is a backup whose keys are disappearing. New backups are compared with it, to
         /// find a gradual loss.
         package var baselineAge = 0
+        /// Whether it has a v2 store, which the snapshots of etcd and of `ternd` 0.6.0 omit.
+        package var hasV2Data = false
 
         package init(name: String, checksum: String, day: Int) {
             self.name = name
@@ -53,14 +55,21 @@ package struct BackupSeries: Sendable {
 
     package var protectedEntries: [Entry] { self.entries.filter(\.isProtected) }
 
+    /// The backups with v2 data while the newest one has none, and so cannot replace them.
+    package var entriesKeptForV2: [Entry] {
+        self.entries.last?.hasV2Data == false ? self.entries.filter(\.hasV2Data) : []
+    }
+
     /// The backups that no rule keeps.
     func surplus(under retention: Retention) -> [Entry] {
         var lastOfDay: [Int: String] = [:]
         for entry in self.entries.reversed() where lastOfDay[entry.day] == nil {
             if lastOfDay.count < retention.daily { lastOfDay[entry.day] = entry.name }
         }
+        let keptForV2 = Set(self.entriesKeptForV2.map(\.name))
         return self.entries.dropLast(retention.newest).filter {
             !$0.isProtected && !$0.isBaseline && lastOfDay[$0.day] != $0.name
+                && !keptForV2.contains($0.name)
         }
     }
 

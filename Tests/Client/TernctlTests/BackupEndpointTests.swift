@@ -31,6 +31,34 @@ import Testing
         )
     }
 
+    /// The wiped member has the same v3 history without the v2 key, as a snapshot of etcd would.
+    @Test func `only a backup with v2 data replaces one with v2 data`() async throws {
+        try await Session.expectAfterBackups(
+            #"""
+            $ putV2() { curl -sSf -XPUT -dvalue=v 127.0.0.1:2379/v2/keys/k > /dev/null; }
+            $ putV2; rotate; rotate; wipe; put a b; rotate; rotate; rotate; kept
+            3 4 6 7
+            $ ternctl snapshot rotate b --keep 2 | grep -c '^Kept b/backup-0*4-.* v2 data'
+            1
+            $ putV2; rotate; kept
+            8 9
+            """#
+        )
+    }
+
+    @Test func `a download that breaks off gets no advice about TLS`() async throws {
+        try await Session.expectAfterBackups(
+            #"""
+            $ for key in {1..20}; do head -c 1000000 /dev/zero | tr '\0' x | ternctl put $key > /dev/null; done
+            $ ternctl snapshot save s.db > said 2>&1 & saver=$!
+            $ until [ -n "$(find . -maxdepth 1 -name 's.db*' -size +0)" ] || ! kill -0 $saver; do :; done 2> /dev/null
+            $ stop $member; wait $saver; grep -c https said
+            0
+            [1]
+            """#
+        )
+    }
+
     @Test func `the previous backup settles a tie`() async throws {
         try await Session.expectAfterBackups(
             #"""

@@ -29,6 +29,10 @@ extension BackupRun {
                 "Kept \(path), because the store lost at least \(entry.lostKeys) of its keys"
             )
         }
+        if let entry = series?.entriesKeptForV2.last {
+            let path = self.directory.path(of: entry.name)
+            Console.print("Kept \(path) and any older backup with v2 data, which the new one lacks")
+        }
     }
 
     private func sentence(for warning: BackupWarning) -> String {

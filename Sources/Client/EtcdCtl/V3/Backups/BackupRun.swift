@@ -95,7 +95,9 @@ final class BackupRun: BackupEnvironment {
             self.incoming = incoming
             // A snapshot whose alarms cannot be read still has all keys.
             self.incomingAlarms = (try? backup.alarms()) ?? []
-            return (BackupSeries.Entry(name: name.text, checksum: checksum, day: name.day), content)
+            var entry = BackupSeries.Entry(name: name.text, checksum: checksum, day: name.day)
+            entry.hasV2Data = backup.hasV2Store
+            return (entry, content)
         } catch {
             try Task.checkCancellation()
             if error is PlatformError || error is SourceFailure { throw error }

@@ -4,10 +4,11 @@ import Basics
 /// The format of `series.json`.
 ///
 ///     {"version": 2, "clusterID": HEX, "revision": N, "refusal": SENTENCE or null,
-///      "files": [{"name": NAME, "checksum": HEX, "lostKeys": N, "baselineAge": N}, ...]}
+///      "files": [{"name": NAME, "checksum": HEX, "lostKeys": N, "baselineAge": N,
+///                 "hasV2Data": BOOLEAN}, ...]}
 ///
 /// In version 1, a file has `"keys": N` and `"pinned": BOOLEAN` instead of the two numbers. A pinned
-/// backup had lost all of its keys.
+/// backup had lost all of its keys. 0.6.0 neither writes nor reads `hasV2Data`.
 extension BackupSeries {
     private static let version: Int64 = 2
 
@@ -24,6 +25,7 @@ extension BackupSeries {
             var entry = Entry(name: name.text, checksum: file["checksum"].text, day: name.day)
             entry.lostKeys = Int(file[file["pinned"].isTrue ? "keys" : "lostKeys"].whole)
             entry.baselineAge = Int(age)
+            entry.hasV2Data = file["hasV2Data"].isTrue
             self.entries.append(entry)
         }
     }
@@ -34,6 +36,7 @@ extension BackupSeries {
                 ("name", .string(entry.name)), ("checksum", .string(entry.checksum)),
                 ("lostKeys", .integer(entry.lostKeys)),
                 ("baselineAge", .integer(entry.baselineAge)),
+                ("hasV2Data", .boolean(entry.hasV2Data)),
             ])
         }
         return .object([
