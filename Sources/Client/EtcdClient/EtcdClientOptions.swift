@@ -48,7 +48,9 @@ public struct EtcdClientOptions: Sendable {
     /// the cluster, calls carry no token until one is rejected for lacking it.
     public var credentials: EtcdCredentials?
 
-    /// The time for a login in lab mode, if it is longer than `timeout`. Calls do not wait longer for it.
+    /// The time for a login in lab mode, if it is longer than `timeout`.
+    ///
+    /// Calls do not wait longer for it.
     package var loginTimeout = Duration.zero
 
     /// The trusted CAs and the client certificate; if set, every endpoint uses TLS.

@@ -69,7 +69,7 @@ extension ClusterAdmin {
         return (leader, true)
     }
 
-    /// Whether the timer's newest backup may lack data of API v2. Any member may have sent it.
+    /// Whether the timer's newest backup may lack data of API v2, since any member may have sent it.
     private func latestOmitsV2Data(_ cluster: ResolvedCluster) async throws -> Bool {
         guard let leader = try? await self.leader().member else { return false }
         let access = self.clients.access

@@ -69,7 +69,9 @@ public struct LongRange: Sendable {
     struct Run: Comparable, Sendable {
         /// The indices in `found` of the run's remaining keys.
         let keys: Range<Int>
-        /// What the first of them is sorted by: a number or its value. The other is 0 or empty.
+        /// What the first of them is sorted by: a number or its value.
+        ///
+        /// The other is 0 or empty.
         let number: Int64
         let value: [UInt8]
         let isDescending: Bool

@@ -21,7 +21,9 @@ struct SlowClientCheck {
 
 struct WaitingDefragmentation {
     let since: Int64
-    /// The compact revision when it was asked for. It does not wait for later compactions.
+    /// The compact revision when it was asked for.
+    ///
+    /// It does not wait for later compactions.
     let revision: Int64
     let isWanted: () -> Bool
     let resume: () -> Void

@@ -47,8 +47,9 @@ package struct ResponseAccount: Hashable, Sendable {
         self.isStreaming = isStreaming
     }
 
-    /// A write that would return up to about one value waits only for its own connection. A larger one takes
-    /// turns with all others, as a stream does.
+    /// A write that would return up to about one value waits only for its own connection.
+    ///
+    /// A larger one takes turns with all others, as a stream does.
     package init(writeReturning bytes: Int, of client: Client) {
         self.init(.write, of: client, isStreaming: bytes > 2 << 20)
     }

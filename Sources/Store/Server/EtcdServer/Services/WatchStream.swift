@@ -15,7 +15,9 @@ final class WatchStream: StreamHandler {
     private let stream: any StreamSink
     private let number: UInt64
     private var leaderBound: UInt64?
-    /// Learns what the port has sent, and counts the rest during a pause. Nil once the stream is closed.
+    /// Learns what the port has sent, and counts the rest during a pause.
+    ///
+    /// Nil once the stream is closed.
     private var share: ResponseShare?
     /// Whether the port is full.
     private var isPaused = false
