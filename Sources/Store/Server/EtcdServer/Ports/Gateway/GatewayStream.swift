@@ -82,7 +82,13 @@ final class GatewayStream: HTTPReader, StreamSink {
     }
 
     func messageEnded() {
-        if !self.route.shape.clientStreams { self.bodyEnded() }
+        guard self.route.shape.clientStreams else { return self.bodyEnded() }
+        // The decoder holds a first byte back until it knows that no other follows.
+        do throws(GRPCError) {
+            try self.read(ByteBuffer(), isAtEnd: true)
+        } catch {
+            self.refuse(error)
+        }
     }
 
     func bodyEnded() {
