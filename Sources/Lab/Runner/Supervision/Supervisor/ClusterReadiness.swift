@@ -178,7 +178,10 @@ package struct ClusterReadiness: Sendable {
         _ access: ClusterAccess,
         _ turn: Turn
     ) async throws {
-        let client = access.client(of: member, group: .singletonMultiThreadedEventLoopGroup)
+        let client = access.client(of: member, group: .singletonMultiThreadedEventLoopGroup) {
+            // Installed members hash passwords at etcd's cost, which takes seconds on a busy host.
+            if access.root != nil, access.cluster.hasLastingUnits { $0.timeout = .seconds(10) }
+        }
         var request = RangeRequest()
         request.key = Array("tern/ready".utf8)
         request.keysOnly = true
