@@ -105,6 +105,8 @@ struct ClockAndPointTests {
         let child = try await ChildProcess.start(ProcessPlan(program, []))
         defer { ProcessTable.kill(child.identity) }
         let process = TracedProcess(child.identity)
+        // The kernel maps the program a moment after its start is reported.
+        try #require(try await eventually { (try? process.functions()) != nil })
         let table = try #require(try process.functions())
         let isFound = try await eventually {
             let names = try process.likelyFunctions(in: table).map(\.name)

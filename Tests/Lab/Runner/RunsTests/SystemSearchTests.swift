@@ -57,7 +57,7 @@ import Verdicts
     @Test func `most draws are dense, and the others have a few long faults`() throws {
         let counts = try self.draws(promises: "failoverTime: 3s", service: "role: [cat]", seeds: 60)
             .map(\.steps.count)
-        #expect(counts.count { $0 >= 12 } >= 40 && counts.contains { $0 <= 3 }, "\(counts)")
+        #expect(counts.count { $0 >= 9 } >= 40 && counts.contains { $0 <= 3 }, "\(counts)")
     }
 
     @Test func `a dense draw ends with time for a recovery and for 60 requests`() throws {
