@@ -2,8 +2,8 @@
 
     board.py TERN [--store etcd|tern] [--pictures DIRECTORY] [CHECK...]
 
-Without a check it runs all of them but `readme`. The test suite runs `story`, `guards`, `successor`, `system`
-and `witness`.
+Without a check it runs all of them but `readme`. The test suite runs `guards`, `successor`, `system`
+and `witness`, and in its long form `story`.
 It exits with 2 if a run that should hold is Inconclusive, and keeps that run beside the pictures.
 """
 import argparse

@@ -96,11 +96,14 @@ struct LargeFileTests {
         #expect(try #require(read.downtime) > Self.downtime)
     }
 
-    @Test(arguments: [
-        ("kill db1, for: 2s", Self.downtime...Self.downtime),
-        ("stop db1, for: 2s", Self.downtime...Self.downtime),
-        ("kill db1", 1...Self.downtime), ("restart db1", 0...0),
-    ])
+    @Test(
+        .enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"),
+        arguments: [
+            ("kill db1, for: 2s", Self.downtime...Self.downtime),
+            ("stop db1, for: 2s", Self.downtime...Self.downtime),
+            ("kill db1", 1...Self.downtime), ("restart db1", 0...0),
+        ]
+    )
     func `the list of the files at an exit is a read`(
         _ fault: String,
         _ downtimes: ClosedRange<Int64>

@@ -170,7 +170,8 @@ import Testing
         #expect(follower.lines(isFinal: true) == Data("three\nfour".utf8) && follower.isIncomplete)
     }
 
-    @Test func `a run of a search holds without a required text, but the search does not`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a run of a search holds without a required text, but the search does not`()
         async throws
     {
         let shell = try await self.shell(expecting: "requiredLogs: [never]")

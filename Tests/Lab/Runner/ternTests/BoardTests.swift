@@ -17,7 +17,8 @@ import Testing
         #expect(result.output.contains("\(check) passed"))
     }
 
-    @Test func `an election by mouse and by keyboard is shown, saved and repeated`() async throws {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `an election by mouse and by keyboard is shown, saved and repeated`() async throws {
         try await self.expectPass("story", store: "etcd")
     }
 

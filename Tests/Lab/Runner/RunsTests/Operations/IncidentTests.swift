@@ -6,7 +6,8 @@ import TestSupport
 import Testing
 
 @Suite struct IncidentTests {
-    @Test(arguments: ["tern", "etcd"]) func `the cluster recovers from each incident`(
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"), arguments: ["tern", "etcd"])
+    func `the cluster recovers from each incident`(
         _ store: String
     ) async throws {
         let shell = try Shell()

@@ -13,8 +13,8 @@ import Testing
 
         """#
 
-    @Test func `a stop needs a name to end the quorum, and outlasts an installation`() async throws
-    {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a stop needs a name to end the quorum, and outlasts an installation`() async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
                 file() { cluster 'members: 3' "store: {kind: tern, $1}" >lab.yaml; }
@@ -78,7 +78,8 @@ import Testing
         )
     }
 
-    @Test func `a rebuild outlasts the minute after which an idle supervisor ends`() async throws {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a rebuild outlasts the minute after which an idle supervisor ends`() async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
                 cluster 'members: 3' 'store: {kind: tern}' >lab.yaml
@@ -97,7 +98,8 @@ import Testing
         )
     }
 
-    @Test func `the advice finds the newest of several survivors`() async throws {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `the advice finds the newest of several survivors`() async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
                 cluster 'members: 5' 'store: {kind: tern}' >lab.yaml

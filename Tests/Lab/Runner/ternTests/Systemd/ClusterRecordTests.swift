@@ -47,7 +47,8 @@ import Testing
         )
     }
 
-    @Test func `a new machine manages a secured cluster, and changes its CA in two steps`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a new machine manages a secured cluster, and changes its CA in two steps`()
         async throws
     {
         try await TestBed.hosts.run(
@@ -106,7 +107,10 @@ import Testing
         )
     }
 
-    @Test(arguments: ["etcd", "ternd"])
+    @Test(
+        .enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"),
+        arguments: ["etcd", "ternd"]
+    )
     func `members wait for their disks, and a restore works on those`(
         _ program: String
     ) async throws {
@@ -253,7 +257,8 @@ import Testing
         )
     }
 
-    @Test func `a cluster of release 0.5.0 gets its record and new units without a restart`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a cluster of release 0.5.0 gets its record and new units without a restart`()
         async throws
     {
         try await TestBed.hosts.run(

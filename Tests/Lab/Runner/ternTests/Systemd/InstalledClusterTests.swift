@@ -6,7 +6,8 @@ import Testing
 ///
 /// `scripts/accept operator` draws many more.
 @Suite(.serialized) struct InstalledClusterTests {
-    @Test func `a drawn sequence of commands and accidents keeps the data`() async throws {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a drawn sequence of commands and accidents keeps the data`() async throws {
         let result = try await BuiltTool.run(
             "\(BuiltTool.repository())/scripts/acceptance/operator_sequences.py",
             [BuiltTool.path("tern-replan"), ToolLookup.etcd()].map(Files.parent(of:))
@@ -193,8 +194,8 @@ import Testing
         )
     }
 
-    @Test func `an installation copies a replaced program, unless it could not join`() async throws
-    {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `an installation copies a replaced program, unless it could not join`() async throws {
         try await TestBed.hosts.run(
             #"""
             build() {
@@ -228,8 +229,8 @@ import Testing
         )
     }
 
-    @Test func `a restore leaves out a lost host, and removed hosts take no backups`() async throws
-    {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `a restore leaves out a lost host, and removed hosts take no backups`() async throws {
         try await TestBed.hosts.run(
             #"""
             hosts "store: {kind: tern, binary: $(command -v ternd)}" 'backups: {every: 2s}' >lab.yaml

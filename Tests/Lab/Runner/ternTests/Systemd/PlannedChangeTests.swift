@@ -163,8 +163,8 @@ import Testing
         )
     }
 
-    @Test func `settings that raise an alarm are taken back, also for the next start`() async throws
-    {
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `settings that raise an alarm are taken back, also for the next start`() async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
                 file ''

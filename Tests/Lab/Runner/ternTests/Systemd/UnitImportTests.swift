@@ -31,7 +31,7 @@ import Testing
         printf '%s\n' "${names[@]}" | xargs -n 50 systemctl start >/dev/null 2>&1 || true
         """#
 
-    @Test
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `generated units have the command, the variables and the limits that systemd gives them`()
         async throws
     {

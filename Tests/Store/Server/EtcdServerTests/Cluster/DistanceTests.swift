@@ -32,7 +32,8 @@ import Testing
     }
 
     /// A request on a new connection takes 6.4 s.
-    @Test func `members at a third of a long election timeout form a cluster, serve and grow`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `members at a third of a long election timeout form a cluster, serve and grow`()
         async throws
     {
         let stage = try Stage()
