@@ -26,7 +26,7 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     ///
     /// - Throws: `EndpointError` if the text is invalid.
     public init(parsing text: String) throws(EndpointError) {
-        do throws(MemberURL.Flaw) {
+        do throws(MemberURL.ParseError) {
             let url = try MemberURL(parsing: Self.url(of: text.trimmed), defaultPort: 2379)
             guard url.isUnix || !url.host.isEmpty else { throw .more }
             guard url.isUnix || url.port > 0 else { throw .port }

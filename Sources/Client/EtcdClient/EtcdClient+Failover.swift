@@ -19,7 +19,7 @@ extension EtcdClient {
     /// Does `body` once in lab mode, and as often as the policy allows in application mode.
     ///
     /// With `isIdempotent`, a request that is no read by its shape is repeated like one.
-    func trying<Value: Sendable>(
+    func withRetries<Value: Sendable>(
         _ shape: RPCShape,
         isIdempotent: Bool = false,
         attemptsMax: Int? = nil,

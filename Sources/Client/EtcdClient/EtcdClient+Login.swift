@@ -7,7 +7,7 @@ extension EtcdClient {
     /// Logs in ahead of the first call, for whoever tells a refused login from a refused call.
     package func logIn() async throws(EtcdClientError) {
         let deadline = NIODeadline.now() + TimeAmount(self.options.timeout)
-        _ = try await self.trying(.range, until: deadline) {
+        _ = try await self.withRetries(.range, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
             try await self.callCredentials(for: .range, at: slot, deadline: deadline)
         }

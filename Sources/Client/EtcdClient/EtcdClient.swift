@@ -74,7 +74,7 @@ public final class EtcdClient: Sendable {
     ) async throws(EtcdClientError) -> Response {
         let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.options.timeout)
         let onlyReads = (request as? TxnRequest)?.onlyReads ?? false
-        return try await self.trying(shape, isIdempotent: onlyReads, until: deadline) {
+        return try await self.withRetries(shape, isIdempotent: onlyReads, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
             try await self.attempt(shape, request, at: slot, deadline: deadline)
         }

@@ -52,7 +52,11 @@ public final class LeaseKeepAliveStream: Sendable {
         timeout: Duration?
     ) async throws(EtcdClientError) -> (response: LeaseKeepAliveResponse, call: StreamCall) {
         let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.client.options.timeout)
-        return try await self.client.trying(.leaseKeepAlive, isIdempotent: true, until: deadline) {
+        return try await self.client.withRetries(
+            .leaseKeepAlive,
+            isIdempotent: true,
+            until: deadline
+        ) {
             (slot, deadline) async throws(EtcdClientError) in
             let call = try await self.take(at: slot, deadline: deadline)
             do throws(EtcdClientError) {
@@ -112,7 +116,7 @@ extension EtcdClient {
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> LeaseKeepAliveStream {
         let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.options.timeout)
-        return try await self.trying(.leaseKeepAlive, until: deadline) {
+        return try await self.withRetries(.leaseKeepAlive, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
             let call = try await StreamCall(self, .leaseKeepAlive, at: slot, deadline: deadline)
             return LeaseKeepAliveStream(self, call: call)

@@ -7,7 +7,7 @@ package struct RawWatchCall: Sendable {
     private let call: StreamCall
 
     package init(_ client: EtcdClient) async throws(EtcdClientError) {
-        self.call = try await client.trying(
+        self.call = try await client.withRetries(
             .watch,
             until: .now() + TimeAmount(client.options.timeout)
         ) { (slot, deadline) async throws(EtcdClientError) in

@@ -143,7 +143,7 @@ extension EtcdClient {
     ) async throws(EtcdClientError) -> ResponseStream<Response> {
         let opening: ResponseStream<Response>.Opening = {
             (deadline, attemptsMax) async throws(EtcdClientError) in
-            try await self.trying(shape, attemptsMax: attemptsMax, until: deadline) {
+            try await self.withRetries(shape, attemptsMax: attemptsMax, until: deadline) {
                 (slot, deadline) async throws(EtcdClientError) in
                 let call = try await StreamCall(self, shape, at: slot, deadline: deadline)
                 try await call.send(request)

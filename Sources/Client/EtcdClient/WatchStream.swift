@@ -51,7 +51,7 @@ public final class WatchStream: AsyncSequence, Sendable {
         _ fragments: Fragments,
         deadline: NIODeadline
     ) async throws(EtcdClientError) {
-        let (call, created) = try await client.trying(.watch, until: deadline) {
+        let (call, created) = try await client.withRetries(.watch, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
             try await Self.open(client, request, at: slot, deadline: deadline)
         }
@@ -182,7 +182,7 @@ public final class WatchStream: AsyncSequence, Sendable {
         request.startRevision = revision
         let deadline = NIODeadline.now() + TimeAmount(policy.resumeTimeout)
         let again = request
-        let (call, created) = try await self.client.trying(
+        let (call, created) = try await self.client.withRetries(
             .watch,
             attemptsMax: .max,
             until: deadline

@@ -8,7 +8,7 @@ package struct MemberURL: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Why a text is no URL, or not one that its user takes.
-    package enum Flaw: String, Error, CustomStringConvertible {
+    package enum ParseError: String, Error, CustomStringConvertible {
         case scheme = "it must begin with http:// or https://"
         case noPort = "it must name a port, as in http://127.0.0.1:2379"
         case port = "its port must be a number from 1 to 65535"
@@ -38,7 +38,7 @@ package struct MemberURL: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Spaces around the text do not count; without a `defaultPort` it has to name one.
-    package init(parsing text: String, defaultPort: Int? = nil) throws(Flaw) {
+    package init(parsing text: String, defaultPort: Int? = nil) throws(ParseError) {
         let text = text.trimmed
         guard let mark = text.firstRange(of: "://"),
             let scheme = Scheme(rawValue: text[..<mark.lowerBound].lowercased())
@@ -62,7 +62,7 @@ package struct MemberURL: Hashable, Sendable, CustomStringConvertible {
     package static func split(
         _ address: Substring,
         defaultPort: Int? = nil
-    ) throws(Flaw) -> (host: String, port: Int) {
+    ) throws(ParseError) -> (host: String, port: Int) {
         let colon = address.last == "]" ? nil : address.lastIndex(of: ":")
         var host = address[..<(colon ?? address.endIndex)]
         if host.first == "[", host.last == "]" {

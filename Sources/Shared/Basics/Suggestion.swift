@@ -19,7 +19,7 @@ package enum Suggestion {
     }
 
     /// The error message for an unknown member name.
-    package static func noMember(_ name: String, among members: [String]) -> String {
+    package static func unknownMemberMessage(_ name: String, among members: [String]) -> String {
         "there is no member \(name) (members: \(members.joined(separator: ", ")))"
     }
 

@@ -54,7 +54,7 @@ import Workloads
         let revision = history.watchEvents[history.watchBatches[message].events.lowerBound].keyValue
             .modRevision
         history.watchBatches.remove(at: message)
-        let finding = RunEvaluation(of: history, held: .unspoken).outcome.violations.first
+        let finding = RunEvaluation(of: history, held: .undeclared).outcome.violations.first
         #expect(finding?.name.hasPrefix("watch-") == true)
         #expect(
             finding?.detail.contains("at revision \(revision)") == true,

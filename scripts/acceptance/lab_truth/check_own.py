@@ -1,4 +1,4 @@
-"""The verdict on an own workload must follow a sound checker, and must not trust a broken one."""
+"""The verdict on a user-defined workload must follow a sound checker, and must not trust a broken one."""
 from collections.abc import Iterator
 
 from . import check_data

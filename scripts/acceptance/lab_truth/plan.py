@@ -60,7 +60,7 @@ EXIT_HABITS: dict[str, list[Any]] = {
     "accident": [None] * 14 + [*SITUATIONS, "stopped", "cutOff", "lostPeer", "newRelease", "nothing", "nothing"],
     "crashesWith": [1, 1, "SIGSEGV", "SIGPIPE", "exception", "exception", "panic"],
 }
-# Those of an own workload. A broken checker's findings must not count.
+# Those of a user-defined workload. A broken checker's findings must not count.
 BROKEN_CHECKERS = ("checker-crashes", "checker-hangs", "checker-is-silent", "checker-cites-nothing")
 OWN_HABITS: dict[str, list[Any]] = {
     "flaw": ["none"] * 8 + [*BROKEN_CHECKERS, "checker-cannot-decide", "checker-trusts-unknown",

@@ -78,7 +78,7 @@ class Run:
         self.first_fault = min((step.span.start for step in self.steps), default=self.end)
         self.expectations: dict[str, Document] = {row["name"]: row for row in self.verdict["expectations"]}
         self.requests = self.load_requests()
-        # After the load, the lab probes the members with requests of an own workload's generator.
+        # After the load, the lab probes the members with requests of a user-defined workload's generator.
         probes = phases.get("recovery", self.end) if plan.workload == "own" else self.end
         self.workload = [request for request in self.requests if not request.is_canary and request.span.start < probes]
 

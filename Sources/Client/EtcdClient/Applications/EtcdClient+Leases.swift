@@ -92,8 +92,12 @@ extension EtcdClient {
         _ type: Response.Type
     ) async throws(EtcdClientError) -> (Moment, Response) {
         let deadline = NIODeadline.now() + TimeAmount(self.options.timeout)
-        return try await self.trying(shape, isIdempotent: true, attemptsMax: .max, until: deadline)
-        {
+        return try await self.withRetries(
+            shape,
+            isIdempotent: true,
+            attemptsMax: .max,
+            until: deadline
+        ) {
             (slot, deadline) async throws(EtcdClientError) in
             (Moment.now, try await self.attempt(shape, request, at: slot, deadline: deadline))
         }

@@ -4,7 +4,7 @@ extension MemberURL {
     /// Reads a URL of a cluster file: `http://127.0.0.1:2379` or `https://[::1]:2379`, nothing more.
     ///
     /// Links stand between TCP ports, so there are no Unix sockets here.
-    package init(member text: String) throws(Flaw) {
+    package init(member text: String) throws(ParseError) {
         let url = try MemberURL(parsing: text)
         guard !url.isUnix else { throw .scheme }
         guard url.port > 0 else { throw .port }

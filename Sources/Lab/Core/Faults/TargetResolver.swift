@@ -214,7 +214,9 @@ public struct TargetResolver: Sendable {
     private func known(_ name: String) throws(UnfitFault) -> String {
         guard !(self.members + self.services).contains(name) else { return name }
         let hint = name == "leader" ? "; the role is written @leader" : ""
-        throw UnfitFault(Suggestion.noMember(name, among: self.members + self.services) + hint)
+        throw UnfitFault(
+            Suggestion.unknownMemberMessage(name, among: self.members + self.services) + hint
+        )
     }
 }
 

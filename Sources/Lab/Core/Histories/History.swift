@@ -99,7 +99,7 @@ public struct History: Sendable {
 
     /// The label of the lab's reads of all data before a step.
     package static let interimLabel = "interim"
-    /// The labels of the requests that the lab sends for an own workload.
+    /// The labels of the requests that the lab sends for a user-defined workload.
     ///
     /// A probe is a request of the generator, with which the lab tests whether the system serves.
     /// Its process is `firstFinalReadProcess` plus the number of the client that the lab stands in for.

@@ -24,7 +24,7 @@ package struct FaultStateEvent: RunEvent {
     package var fields: [LabEvent.Field] {
         let phase: FaultPhase =
             self.record.outcome != .effective
-            ? .failed : self.record.requestedEnd == nil ? .bit : .healed
+            ? .failed : self.record.requestedEnd == nil ? .tookEffect : .healed
         return self.record.fields(phase: phase, origin: self.origin).map {
             .init($0.name, $0.value)
         }

@@ -7,7 +7,7 @@ extension LabDelay: RunEvent {
     /// no more than their own length, and any machine that does other things has them.
     package static let lengthMax: Int64 = 500_000_000
 
-    /// The place of a wait for the generator of an own workload.
+    /// The place of a wait for the generator of a user-defined workload.
     package static let generatorPlace = "the generator"
 
     /// The event that tells of it; its time is one of the run's clock.

@@ -45,7 +45,7 @@ package enum TextTable {
         return lines + [rest]
     }
 
-    package static func lay(_ headings: [String], _ rows: [[String]]) -> String {
+    package static func render(_ headings: [String], _ rows: [[String]]) -> String {
         self.lines([headings] + rows).joined(separator: "\n")
     }
 }

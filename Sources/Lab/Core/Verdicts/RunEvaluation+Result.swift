@@ -48,7 +48,7 @@ extension RunEvaluation {
         let probes = fault.probes.map {
             Probe(
                 name: "\($0.phase.rawValue): \($0.name)",
-                outcome: !$0.passed ? .failed : $0.wasAsked ? .passed : .skipped,
+                outcome: !$0.passed ? .failed : $0.couldObserve ? .passed : .skipped,
                 detail: $0.detail
             )
         }

@@ -60,10 +60,12 @@ actor BoardHistory {
     func verdict(isRun: Bool) async -> BoardTile {
         let run = self.session.liveState.snapshot
         await self.readMore()
-        let expectations = isRun ? self.session.experiment.held : nil
+        let expectations = isRun ? self.session.experiment.effectiveExpectations : nil
         let tile = BoardTile.verdict(of: run, self.tail.history, heldTo: expectations)
-        let held = self.session.experiment.held
-        guard tile.tone == .holds, !held.linearizable, held.isolation == nil else { return tile }
+        let effective = self.session.experiment.effectiveExpectations
+        guard tile.tone == .holds, !effective.linearizable, effective.isolation == nil else {
+            return tile
+        }
         return BoardTile(nil, tile.title, "stale reads and lost writes are not checked")
     }
 }

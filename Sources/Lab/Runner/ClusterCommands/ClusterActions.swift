@@ -71,7 +71,7 @@ package struct ClusterActions: Sendable {
             : try? await watch.consequence(since: record.effectiveStart, patience: self.patience)
         var shown = record
         shown.fault = request.typed
-        let text = FaultText.done(
+        let text = FaultText.injected(
             shown,
             for: request.duration,
             consequence: consequence,

@@ -234,7 +234,7 @@ package enum ClusterText {
         let rows = services.map {
             [$0.member, $0.state.rawValue, $0.pid.map { "\($0)" } ?? "-", "\($0.restarts)"]
         }
-        return rows.isEmpty ? nil : TextTable.lay(["SERVICE", "STATE", "PID", "RESTARTS"], rows)
+        return rows.isEmpty ? nil : TextTable.render(["SERVICE", "STATE", "PID", "RESTARTS"], rows)
     }
 
     /// Each member's state and progress, followed by the last exit of each member that is down.

@@ -72,7 +72,7 @@ package struct Consent: Sendable {
             [member.name, member.remoteHost ?? "this machine", cluster.unitName(of: member)]
                 + [member.unit == nil ? cluster.storage(of: member).joined(separator: ", ") : "-"]
         }
-        let table = TextTable.lay(["MEMBER", "HOST", "UNIT", "DATA"], rows)
+        let table = TextTable.render(["MEMBER", "HOST", "UNIT", "DATA"], rows)
         let canAsk = isatty(STDIN_FILENO) == 1
         let question = canAsk ? Screen.errors.prose("\(action)? [y/N]") + " " : ""
         let text = "cluster \(cluster.name):\n\(table)\n\(question)"

@@ -7,16 +7,16 @@ package enum FaultText {
     /// The output after a fault: its effect, its consequence for the cluster, and the command that heals it.
     ///
     /// Probes appear if they failed, or with `isVerbose`.
-    package static func done(
+    package static func injected(
         _ record: FaultRecord,
         for duration: Int64?,
         consequence: String? = nil,
         isVerbose: Bool = false
     ) -> String {
-        if record.fault.runsToCompletion { return self.completed(record) }
+        if record.fault.runsToCompletion { return self.operationResult(record) }
         let heading = [self.effect(record), consequence].compactMap(\.self).joined(separator: " ")
         let targets = self.row("targets", self.arrows(record.resolved.joined(separator: ", ")))
-        let ending = record.requestedEnd == nil ? [self.healing(record, duration)] : []
+        let ending = record.requestedEnd == nil ? [self.healHint(record, duration)] : []
         return
             ([heading] + (isVerbose ? [targets] : []) + self.probes(record, isVerbose: isVerbose)
             + ending).joined(separator: "\n")
@@ -31,7 +31,7 @@ package enum FaultText {
         guard let result = fault.kind.result, isPlain, isKnown, record.tookEffect,
             record.outcome == .effective
         else {
-            return "\(record.title) \(self.verdict(record))."
+            return "\(record.title) \(self.outcomeText(record))."
         }
         return "\(record.hit.joined(separator: ", ")) \(result)."
     }
@@ -39,7 +39,7 @@ package enum FaultText {
     /// The duration and the observed results of a cluster operation or of `isolate --until snapshot`.
     ///
     /// Link probes appear only if they failed.
-    private static func completed(_ record: FaultRecord) -> String {
+    private static func operationResult(_ record: FaultRecord) -> String {
         let end = record.fault.endsAtSnapshot ? record.effectiveEnd : record.effectiveStart
         let time = SpanText.rounded(max(0, (end ?? 0) - record.requestedStart))
         let outcome = record.outcome == .effective ? "done" : "FAILED"
@@ -66,10 +66,10 @@ package enum FaultText {
             let lasted = (record.effectiveEnd ?? 0) - (record.effectiveStart ?? 0)
             let after = SpanText.rounded(max(0, lasted))
             let doubt = record.tookEffect ? "" : ", and was not seen to take effect"
-            let verdict =
+            let outcomeText =
                 record.earlyEnd != nil
                 ? "ENDED EARLY" : gone ? "healed after \(after)\(doubt)" : "DID NOT HEAL"
-            return ["fault \(record.id): \(record.title) \(verdict)"]
+            return ["fault \(record.id): \(record.title) \(outcomeText)"]
                 + self.probes(record, only: .after, isVerbose: isVerbose)
         }
         return (lines + [consequence].compactMap(\.self)).joined(separator: "\n")
@@ -87,7 +87,7 @@ package enum FaultText {
         }
         let rows = probes.map {
             [
-                self.arrows($0.name), !$0.passed ? "FAILED" : $0.wasAsked ? "ok    " : "--    ",
+                self.arrows($0.name), !$0.passed ? "FAILED" : $0.couldObserve ? "ok    " : "--    ",
                 $0.detail,
             ]
         }
@@ -95,7 +95,7 @@ package enum FaultText {
     }
 
     /// The fault's outcome according to its probes; one that could not run proves nothing.
-    private static func verdict(_ record: FaultRecord) -> String {
+    private static func outcomeText(_ record: FaultRecord) -> String {
         guard record.outcome == .effective else {
             return record.outcome == .ineffective ? "DID NOT TAKE EFFECT" : "DID NOT HEAL"
         }
@@ -104,12 +104,13 @@ package enum FaultText {
         }
         guard !record.isUnverified else { return "is active, but was not seen to take effect" }
         let during = record.probes.filter { $0.phase == .during }
-        let asked = during.count(where: \.wasAsked)
+        let observing = during.count(where: \.couldObserve)
         return "took effect"
-            + (asked < during.count ? " (\(asked) of \(during.count) probes could run)" : "")
+            + (observing < during.count
+                ? " (\(observing) of \(during.count) probes could run)" : "")
     }
 
-    private static func healing(_ record: FaultRecord, _ duration: Int64?) -> String {
+    private static func healHint(_ record: FaultRecord, _ duration: Int64?) -> String {
         let end = duration.map { "ends after \(SpanText.print($0)), or with" } ?? "lasts until"
         return "Fault \(record.id) \(end) tern heal \(record.id)."
     }
@@ -133,13 +134,13 @@ package struct FaultFailure: ExitCoded, Hashable {
         guard !failed.isEmpty else { return nil }
         self.description = failed.map { record in
             let failure = record.outcome == .ineffective ? "did not take effect" : "did not heal"
-            let verdict =
+            let outcomeText =
                 record.earlyEnd != nil
                 ? "ended early" : record.fault.endsAtSnapshot ? "failed" : failure
             let probes = record.probes.filter { !$0.passed }.map {
                 "\(FaultText.arrows($0.name)): \($0.detail)"
             }
-            return "fault \(record.id) (\(record.fault)) \(verdict): "
+            return "fault \(record.id) (\(record.fault)) \(outcomeText): "
                 + probes.joined(separator: "; ")
         }.joined(separator: "\n")
     }

@@ -45,7 +45,7 @@ package enum MemberColumn: String {
         of status: ClusterStatus
     ) -> String {
         let rows = self.rows(columns, members, of: status)
-        return TextTable.lay(rows[0], Array(rows.dropFirst()))
+        return TextTable.render(rows[0], Array(rows.dropFirst()))
     }
 
     private func applies(to status: ClusterStatus) -> Bool {

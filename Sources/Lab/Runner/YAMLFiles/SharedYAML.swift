@@ -48,7 +48,7 @@ package enum SharedYAML {
 
 extension YAMLValue {
     fileprivate static let environmentKey = "environment"
-    /// The requests of an own workload may have a field of any name.
+    /// The requests of a user-defined workload may have a field of any name.
     fileprivate static let workloadKey = "workload"
 
     /// The variables that any `environment` in it names without a value.

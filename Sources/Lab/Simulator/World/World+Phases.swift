@@ -371,7 +371,7 @@ extension World {
 
     /// The history is checked for everything that it has evidence for.
     var expectations: Expectations {
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.clockDriftMax = self.clockDriftMax
         expectations.cover(self.options.workload)
         // A scripted run has watches and leases that its options do not name.

@@ -249,7 +249,7 @@ final class ClientHandler: HTTP2Handler {
     override func headersSent(_ stream: HTTP2Stream, endsStream: Bool) {
         let call = unsafeDowncast(stream, to: ClientCall.self)
         // The frame's bytes follow what is gathered so far.
-        call.headersOffset = self.handedBytes + self.output.readableBytes
+        call.headersOffset = self.writtenBytes + self.output.readableBytes
     }
 
     override func headersTooLong(_ stream: HTTP2Stream, isTrailers: Bool) {

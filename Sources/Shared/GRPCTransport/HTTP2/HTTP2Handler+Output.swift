@@ -19,15 +19,15 @@ extension HTTP2Handler {
     /// been framed, so a peer that does not read costs no more than the watermark and what senders
     /// are allowed to queue.
     final func flush() {
-        guard let context = self.context, !self.isClosed, !self.isHandingOver else { return }
-        let start = self.handedBytes
+        guard let context = self.context, !self.isClosed, !self.isWritingToChannel else { return }
+        let start = self.writtenBytes
         repeat {
             guard context.channel.isWritable else { return self.releaseOutput() }
-            guard self.handedBytes - start < Self.turnBytesMax else { return self.flushLater() }
+            guard self.writtenBytes - start < Self.turnBytesMax else { return self.flushLater() }
             if self.pacer?.isExhausted == true, self.hasLongOutput { return self.flushLater() }
             self.gather()
             guard self.output.readableBytes > 0 else { break }
-            self.handOver(context)
+            self.writeToChannel(context)
         } while self.isOutputFull && !self.isClosed
         self.releaseOutput()
         self.flushed()
@@ -95,14 +95,14 @@ extension HTTP2Handler {
         self.closesAfterFlush = true
     }
 
-    private final func handOver(_ context: ChannelHandlerContext) {
+    private final func writeToChannel(_ context: ChannelHandlerContext) {
         let count = self.output.readableBytes
-        self.handedBytes += count
+        self.writtenBytes += count
         self.pacer?.spend(count)
-        let promise = self.writePromise(upTo: self.handedBytes)
-        self.isHandingOver = true
+        let promise = self.writePromise(upTo: self.writtenBytes)
+        self.isWritingToChannel = true
         context.writeAndFlush(self.wrapOutboundOut(self.output), promise: promise)
-        self.isHandingOver = false
+        self.isWritingToChannel = false
         // The socket usually took it already; then this reuses the memory instead of allocating.
         self.output.clear()
     }

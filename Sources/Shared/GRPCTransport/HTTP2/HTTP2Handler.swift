@@ -15,14 +15,14 @@ class HTTP2Handler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// How much output is gathered before it is handed to the channel.
+    /// How much output is gathered before it is written to the channel.
     ///
     /// With the 16 KiB frame that exceeds it, this fills a buffer of 128 KiB.
     static let outputChunkBytes = 111 * 1024
     /// The largest output buffer that a connection keeps when it has nothing to send.
     static let idleOutputBytesMax = 8 * 1024
 
-    /// How much a connection hands over before others have their turn.
+    /// How much a connection writes before others have their turn.
     ///
     /// A long answer whose reader keeps up would otherwise block the loop until it ends, and so every
     /// watch and every peer that shares the loop.
@@ -69,12 +69,12 @@ class HTTP2Handler: ChannelInboundHandler {
     final var isFlushScheduled = false
     final var isOutputFull = false
     /// The channel reports a change of its writability from within a write.
-    final var isHandingOver = false
+    final var isWritingToChannel = false
     final var closesAfterFlush = false
     /// Whether to wait for the peer to close, because closing first could discard output that it has not read.
     final var lingers = false
-    /// Bytes handed to the channel since the connection began.
-    final var handedBytes = 0
+    /// Bytes written to the channel since the connection began.
+    final var writtenBytes = 0
     /// Shared by all connections of a loop that has other work too.
     final var pacer: LoopPacer?
 

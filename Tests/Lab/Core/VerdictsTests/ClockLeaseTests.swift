@@ -90,7 +90,7 @@ import Verdicts
         }
         let fields = fault.fields(phase: .healed).map { LabEvent.Field($0.name, $0.value) }
         history.events.append(LabEvent(time: fault.start, name: "fault", fields: fields))
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.lease = true
         return RunEvaluation(of: history, held: expectations).outcome.violations.map(\.name)
     }

@@ -36,7 +36,7 @@ import Verdicts
         let history = try HistoryReader.read(Array(text.utf8))
         return RunEvaluation(
             of: history,
-            held: Expectations.recorded(in: history)?.expectations ?? .unspoken
+            held: Expectations.recorded(in: history)?.expectations ?? .undeclared
         )
     }
 

@@ -6,7 +6,7 @@ import Testing
 import Timelines
 import Verdicts
 
-/// The members and the kinds of request that must work again at the end of a run with an own workload.
+/// The members and the kinds of request that must work again at the end of a run with a user-defined workload.
 @Suite struct FinalCoverageTests {
     private struct Script {
         var history = History()

@@ -20,7 +20,7 @@ import Verdicts
     }
 
     private func isIncomplete(_ text: some StringProtocol) throws -> Bool {
-        RunEvaluation(of: try self.read(text), held: .unspoken).undecided.map(\.reason)
+        RunEvaluation(of: try self.read(text), held: .undeclared).undecided.map(\.reason)
             .contains(.incompleteHistory)
     }
 
@@ -40,7 +40,9 @@ import Verdicts
     @Test(arguments: [("3:stopped", 0), ("none", 1)])
     func `its header decides on the exit`(exits: String, violations: Int) throws {
         let history = try self.read(self.text.replacing("3:stopped", with: exits))
-        #expect(RunEvaluation(of: history, held: .unspoken).outcome.violations.count == violations)
+        #expect(
+            RunEvaluation(of: history, held: .undeclared).outcome.violations.count == violations
+        )
     }
 
     @Test func `is incomplete wherever it is cut off`() throws {

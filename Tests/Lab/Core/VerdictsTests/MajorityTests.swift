@@ -144,7 +144,7 @@ private struct Kills {
     /// Each of the first two kills costs 200 ms without a write.
     @Test func `a delay of the lab excuses the outage that it was part of, and no other`() {
         var history = Kills(3).history
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.writeOutage = Kills.second / 20
         func status() -> RunStatus? {
             RunEvaluation(of: history, held: expectations).results.last?.status
@@ -203,10 +203,10 @@ private struct Kills {
             resolved: ["n1>n2", "n2>n1", "n1>n3", "n3>n1"],
             requestedStart: 1
         )
-        let fields = record.fields(phase: .bit).map { LabEvent.Field($0.name, $0.value) }
+        let fields = record.fields(phase: .tookEffect).map { LabEvent.Field($0.name, $0.value) }
         history.events.append(LabEvent(time: 1, name: "fault", fields: fields))
         expectWording([Self.sentence(history)], "partitioned")
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.operationsMin = 100
         let evaluation = RunEvaluation(of: history, held: expectations)
         expectWording([evaluation.evidence], "evidence")
@@ -217,6 +217,6 @@ private struct Kills {
     }
 
     private static func sentence(_ history: History) -> String {
-        RunEvaluation(of: history, held: .unspoken).sentence
+        RunEvaluation(of: history, held: .undeclared).sentence
     }
 }

@@ -337,7 +337,7 @@ struct ModelRun {
     }
 
     static var expectations: Expectations {
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.lostAcks = 0
         return expectations
     }

@@ -5,7 +5,7 @@ import Testing
 import Timelines
 import Verdicts
 
-/// A stored history of an own workload, whose queue has lost three jobs.
+/// A stored history of a user-defined workload, whose queue has lost three jobs.
 @Suite struct OwnHistoryTests {
     private let text: String
 

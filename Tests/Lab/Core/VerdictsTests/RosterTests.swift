@@ -141,7 +141,7 @@ private struct Run {
         var run = self
         run.event("phase", [.init("name", "final")], at: 20_000)
         run.history.events.sort { $0.time < $1.time }
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.newLeaderWithin = 1_000 * Self.millisecond
         expectations.writeOutage = 1_000 * Self.millisecond
         return RunEvaluation(of: run.history, held: expectations)

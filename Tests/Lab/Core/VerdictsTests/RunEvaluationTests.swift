@@ -256,8 +256,8 @@ private struct Sketch {
         var history = History()
         history.header = [expectations.field]
         #expect(Expectations.recorded(in: history)?.expectations == expectations)
-        history.header = [Expectations.unspoken.field]
-        #expect(Expectations.recorded(in: history)?.expectations == .unspoken)
+        history.header = [Expectations.undeclared.field]
+        #expect(Expectations.recorded(in: history)?.expectations == .undeclared)
         history.header = [.init("expected", "linearizable serenity")]
         #expect(Expectations.recorded(in: history)?.unknown == ["serenity"])
         history.header = [.init("seed", "7")]
@@ -333,7 +333,7 @@ private struct Sketch {
             requestedStart: 1,
             effectiveStart: 2
         )
-        sketch.event("fault", record.fields(phase: .bit), at: 3)
+        sketch.event("fault", record.fields(phase: .tookEffect), at: 3)
         record.requestedEnd = 4
         record.effectiveEnd = 5
         sketch.event("fault", record.fields(phase: .healed), at: 6)

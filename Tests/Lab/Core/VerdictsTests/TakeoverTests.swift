@@ -9,7 +9,7 @@ import Verdicts
 @Suite struct TakeoverTests {
     private struct Run {
         var history = History()
-        var held = Expectations.unspoken
+        var held = Expectations.undeclared
         private var faults = 0
 
         init(watches: Bool = true) {

@@ -114,7 +114,7 @@ import Verdicts
 
     /// A third of the keys is refused for these milliseconds, of a load of 15 s.
     @Test(arguments: [(9_000..<Int64.max, true), (6_000..<10_000, false), (0..<0, false)])
-    func `a lost shard of an own workload is a doubt without any limit`(
+    func `a lost shard of a user-defined workload is a doubt without any limit`(
         lost: Range<Int64>,
         isDoubted: Bool
     ) {
@@ -139,7 +139,7 @@ import Verdicts
         #expect(try run.result("writeOutage=2s").status == .inconclusive)
     }
 
-    @Test func `a lost canary proves no outage of an own workload`() throws {
+    @Test func `a lost canary proves no outage of a user-defined workload`() throws {
         var run = ClientLoad(overtime: 6_000).run { time, _, key in
             time >= 9_000 && key < 0 ? .refused : .served
         }

@@ -87,7 +87,7 @@ import Verdicts
         )
         func findings(until time: Int64) -> [Violation] {
             let known = history.asKnown(at: time * Self.millisecond)
-            return RunEvaluation(of: known, held: .unspoken, effort: .brief).outcome.violations
+            return RunEvaluation(of: known, held: .undeclared, effort: .brief).outcome.violations
         }
         #expect(findings(until: 50).isEmpty)
         #expect(!findings(until: 60).isEmpty)
@@ -95,7 +95,7 @@ import Verdicts
 
     @Test(arguments: [false, true])
     func `operations count as checked only if their order was`(isLinearizable: Bool) {
-        var held = Expectations.unspoken
+        var held = Expectations.undeclared
         held.linearizable = isLinearizable
         var check = OnlineCheck(held: held)
         #expect(check.checkOrder(self.history([(0, 10), (20, 30)])) == nil)

@@ -24,7 +24,7 @@ extension FaultInjectorTests {
         let healed = try #require(await injector.heal(first.id))
         await processes.fail()
         await #expect(throws: FixtureError.self) { try await second.value }
-        #expect(healed.probes.allSatisfy { $0.passed && $0.wasAsked }, healed.seen)
+        #expect(healed.probes.allSatisfy { $0.passed && $0.couldObserve }, healed.seen)
         #expect(await cluster.pid(of: "n2") != nil)
         #expect(await injector.activeRecords.isEmpty)
         try await cluster.start("n2")

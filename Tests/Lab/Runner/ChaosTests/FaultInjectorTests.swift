@@ -435,7 +435,7 @@ struct FaultInjectorTests {
         let record = try await injector.inject(.pause(n1), seed: 1)
         #expect(record.outcome == .effective, record.seen)
         let healed = try #require(await injector.heal(record.id))
-        #expect(healed.probes.allSatisfy { $0.passed && $0.wasAsked }, healed.seen)
+        #expect(healed.probes.allSatisfy { $0.passed && $0.couldObserve }, healed.seen)
         let pid = try #require(await cluster.pid(of: "n1"))
         #expect(!ProcessTable.isFrozen(pid))
         await injector.healAll()
@@ -452,7 +452,7 @@ struct FaultInjectorTests {
         let record = try await injector.inject(.kill(n1, signal: SIGKILL), seed: 1, hold: true)
         #expect(record.outcome == .effective, record.seen)
         let healed = try #require(await injector.heal(record.id))
-        #expect(healed.probes.allSatisfy { $0.passed && $0.wasAsked }, healed.seen)
+        #expect(healed.probes.allSatisfy { $0.passed && $0.couldObserve }, healed.seen)
         await injector.healAll()
     }
 

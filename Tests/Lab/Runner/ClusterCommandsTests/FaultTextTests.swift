@@ -19,9 +19,8 @@ import Testing
             probes: probes,
             outcome: FaultRecord.outcome(of: probes)
         )
-        return FaultText.done(record, for: nil, isVerbose: isVerbose).split(separator: "\n").map(
-            String.init
-        )
+        return FaultText.injected(record, for: nil, isVerbose: isVerbose).split(separator: "\n")
+            .map(String.init)
     }
 
     private func probe(_ name: String, _ detail: String, passed: Bool = true) -> ProbeResult {
@@ -63,13 +62,13 @@ import Testing
             probes: [link, snapshot]
         )
         #expect(
-            FaultText.done(record, for: nil)
+            FaultText.injected(record, for: nil)
                 == "isolate n3 --until snapshot: done after 11.8 s\n  n3 installed a snapshot"
         )
         record.probes[0] = self.probe("link n1>n3", "answered", passed: false)
         record.outcome = .ineffective
         #expect(
-            FaultText.done(record, for: nil).contains(
+            FaultText.injected(record, for: nil).contains(
                 "FAILED after 11.8 s\n  link n1→n3: answered\n"
             )
         )

@@ -403,7 +403,7 @@ import Testing
     @Test(arguments: Self.urls)
     func `a member's URL is a scheme, a host and a port`(_ text: String, _ problem: String?) throws
     {
-        do throws(MemberURL.Flaw) {
+        do throws(MemberURL.ParseError) {
             #expect(try MemberURL(member: text).description == text)
             #expect(problem == nil)
         } catch {

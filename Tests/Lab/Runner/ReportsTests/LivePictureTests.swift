@@ -32,7 +32,7 @@ import Testing
             effectiveStart: start,
             effectiveEnd: end
         )
-        let fields = record.fields(phase: .bit).map { LabEvent.Field($0.name, $0.value) }
+        let fields = record.fields(phase: .tookEffect).map { LabEvent.Field($0.name, $0.value) }
         return LabEvent(time: end ?? start, name: "fault", fields: fields)
     }
 

@@ -62,7 +62,7 @@ import Verdicts
             let answer = TransactionAnswer(revision: Int64(index + 2), term: 0, results: [.init()])
             history.complete(id, with: answer, at: index == 2 ? 8_030_000_000 : time + 1)
         }
-        let report = RunReport(RunEvaluation(of: history, held: .unspoken), details: RunDetails())
+        let report = RunReport(RunEvaluation(of: history, held: .undeclared), details: RunDetails())
         let text = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).short
         return text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
     }
@@ -84,7 +84,7 @@ import Verdicts
     }
 
     @Test func `the terminal says verdict, outages, report and the command`() {
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.linearizable = false
         expectations.operationsMin = 0
         expectations.newLeaderWithin = 5_000_000_000

@@ -52,7 +52,7 @@ class Client:
         self.answered = true_time()
         if request["op"] != "role":
             note("request", process=os.getpid(), begun=begun, request=request, answer=answer)
-        # The checker of an own workload gets only this field.
+        # The checker of a user-defined workload gets only this field.
         return {"value": answer.get("values"), **answer}
 
 

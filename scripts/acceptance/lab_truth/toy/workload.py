@@ -1,4 +1,4 @@
-"""The toy's sets as an own workload. Its arguments are generate or check, and the flaw of these programs."""
+"""The toy's sets as a user-defined workload. Its arguments are generate or check, and the flaw of these programs."""
 import itertools
 import json
 import os

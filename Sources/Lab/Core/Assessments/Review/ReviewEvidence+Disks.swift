@@ -13,7 +13,7 @@ extension ReviewEvidence {
         )
         let trials = self.trials(.leaderDisk, .followerDisk, .allDisks)
         let kills = trials.compactMap { trial in
-            self.kill(in: trial).map {
+            self.killDescription(in: trial).map {
                 "In the step \"\(trial.step.title)\", \($0), which hides the effect of the disk."
             }
         }
@@ -23,13 +23,17 @@ extension ReviewEvidence {
         draft.doubts = [kills.first, idle]
         for (topic, role) in zip(Self.diskTopics, ["the leader", "a follower", "all members"]) {
             // A kill or a failed recovery changes the cluster, so later steps are not comparable.
-            let ladder = self.attempts([topic]).prefix { self.kill(in: $0) == nil && !$0.hasFailed }
-                .filter { $0.isComplete && $0.hasRequests }
-            guard let top = ladder.last else { continue }
-            draft.figures.append("On \(role), \(self.limits(of: ladder, upTo: top)).")
-            if self.isHarmless(top), let lower = ladder.first(where: \.hasManyFailures) {
+            let trialsBySyncTime = self.attempts([topic]).prefix {
+                self.killDescription(in: $0) == nil && !$0.hasFailed
+            }
+            .filter { $0.isComplete && $0.hasRequests }
+            guard let slowest = trialsBySyncTime.last else { continue }
+            draft.figures.append("On \(role), \(self.limits(of: trialsBySyncTime, upTo: slowest)).")
+            if self.isHarmless(slowest),
+                let lower = trialsBySyncTime.first(where: \.hasManyFailures)
+            {
                 draft.doubts.append(
-                    "On \(role), requests failed with syncs of \(lower.syncText) but not of \(top.syncText), so the disk may not be the cause."
+                    "On \(role), requests failed with syncs of \(lower.syncText) but not of \(slowest.syncText), so the disk may not be the cause."
                 )
             }
         }
@@ -44,7 +48,7 @@ extension ReviewEvidence {
     }
 
     /// The times without a known leader that a step caused, or that began during it.
-    private func vacancies(in trial: Trial) -> [Election] {
+    private func leaderlessPeriods(in trial: Trial) -> [Election] {
         self.analysis.vacancies.filter {
             $0.fault == trial.row.fault || trial.row.window.contains($0.time.lowerBound)
         }
@@ -52,30 +56,34 @@ extension ReviewEvidence {
 
     private func isHarmless(_ trial: Trial) -> Bool {
         trial.row.failedRequests.total.failed == 0 && trial.failures.failed == 0
-            && self.vacancies(in: trial).isEmpty
+            && self.leaderlessPeriods(in: trial).isEmpty
     }
 
     /// Describes the longest harmless sync time, the shortest with many failures, and the shortest with an election.
-    private func limits(of ladder: [Trial], upTo top: Trial) -> String {
+    private func limits(of trialsBySyncTime: [Trial], upTo slowest: Trial) -> String {
         let harm = self.hasLeader ? "neither failed requests nor elections" : "no failed requests"
-        let harmless = ladder.prefix(while: self.isHarmless)
+        let harmless = trialsBySyncTime.prefix(while: self.isHarmless)
         var parts = harmless.suffix(1).map { "syncs of \($0.syncText) cause \(harm)" }
-        guard harmless.count < ladder.count else {
-            let outlastsRequests = top.syncTime > self.setup.clientTimeout
+        guard harmless.count < trialsBySyncTime.count else {
+            let outlastsRequests = slowest.syncTime > self.setup.clientTimeout
             return parts[0] + (outlastsRequests ? ", so requests do not wait for them" : "")
         }
         let limit = "\(Figures.fixed(100 * Self.noticeableShare, 0))%"
-        if let first = ladder.first(where: \.hasManyFailures) {
+        if let first = trialsBySyncTime.first(where: \.hasManyFailures) {
             parts.append("\(first.failureText) fail with syncs of \(first.syncText)")
         } else {
-            parts.append("under \(limit) of requests fail with syncs of up to \(top.syncText)")
+            parts.append("under \(limit) of requests fail with syncs of up to \(slowest.syncText)")
         }
-        if let first = ladder.first(where: { !self.vacancies(in: $0).allSatisfy(\.isSameTerm) }) {
+        if let first = trialsBySyncTime.first(where: {
+            !self.leaderlessPeriods(in: $0).allSatisfy(\.isSameTerm)
+        }) {
             parts.append("the first election is at \(first.syncText)")
-        } else if let first = ladder.first(where: { !self.vacancies(in: $0).isEmpty }) {
+        } else if let first = trialsBySyncTime.first(where: {
+            !self.leaderlessPeriods(in: $0).isEmpty
+        }) {
             parts.append("at \(first.syncText) there is a time without a known leader")
         } else if self.hasLeader {
-            parts.append("there is no election up to \(top.syncText)")
+            parts.append("there is no election up to \(slowest.syncText)")
         }
         return parts.joined(separator: "; ")
     }

@@ -123,7 +123,9 @@ final class ReviewEvidence {
             return nil
         }
         let title = "\"\(trial.step.title)\""
-        if let kill = self.kill(in: trial) { return "The step \(title) failed: \(kill)." }
+        if let kill = self.killDescription(in: trial) {
+            return "The step \(title) failed: \(kill)."
+        }
         if trial.fault.isOperation, trial.fault.outcome != .effective {
             return "The step \(title) failed."
         }
@@ -134,7 +136,7 @@ final class ReviewEvidence {
     }
 
     /// The last kill by a probe or the memory limit during a step, in words.
-    func kill(in trial: Trial) -> String? {
+    func killDescription(in trial: Trial) -> String? {
         self.containers.filter { trial.row.window.contains($0.time) }.compactMap { _, event in
             event.cause.map { "\(event.member) was killed \($0)" }
         }.last

@@ -30,14 +30,14 @@ package enum IsolationAnomaly: String, CaseIterable, Sendable {
     init(_ cycle: [Dependency], isOnOneKey: Bool) {
         let usesRealTime = cycle.contains { $0.kind == .realTime }
         let hasWriteRead = cycle.contains { $0.kind == .writeRead }
-        let misses = cycle.filter { $0.kind == .readWrite }
-        switch misses.count {
+        let antiDependencies = cycle.filter { $0.kind == .readWrite }
+        switch antiDependencies.count {
         case 0 where hasWriteRead: self = usesRealTime ? .circularFlowInRealTime : .circularFlow
         case 0: self = usesRealTime ? .writeCycleInRealTime : .writeCycle
         case 1 where usesRealTime: self = .staleRead
         case 1 where isOnOneKey:
             let hasAppended = cycle.contains {
-                $0.target == misses[0].source && $0.kind == .writeWrite
+                $0.target == antiDependencies[0].source && $0.kind == .writeWrite
             }
             self = hasAppended ? .lostUpdate : .nonRepeatableRead
         case 1: self = .readSkew

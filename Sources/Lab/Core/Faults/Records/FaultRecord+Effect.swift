@@ -16,7 +16,7 @@ extension FaultRecord {
     /// Whether it has probes for its effect, none of which could observe anything.
     public var isUnverified: Bool {
         let probes = self.probes.filter { $0.phase == .during && $0.mark != .missedCondition }
-        return !probes.isEmpty && probes.allSatisfy { $0.passed && !$0.wasAsked }
+        return !probes.isEmpty && probes.allSatisfy { $0.passed && !$0.couldObserve }
     }
 
     /// Whether it had nothing to do on any of its members.

@@ -3,7 +3,7 @@ public enum FaultPhase: String, Codable, Hashable, Sendable, CaseIterable {
     /// It was asked for; nothing is known yet.
     case fired
     /// It was injected, and its probes say that it took effect.
-    case bit
+    case tookEffect = "bit"
     /// It was undone, and its probes say that it is gone.
     case healed
     /// A probe failed: the fault did not take effect, or did not heal.

@@ -51,7 +51,7 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     package static let resultName = "result"
 
     /// Whether it observed what it is about; one that did not is neither good nor bad news.
-    public var wasAsked: Bool {
+    public var couldObserve: Bool {
         ![.prevented, .missedPoint, .missedCondition, .skipped].contains(self.mark)
     }
 
@@ -75,7 +75,7 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     }
 }
 
-/// One fault as it was really done: whom it hit, when, and whether it bit and healed.
+/// One fault as it was really done: whom it hit, when, and whether it took effect and healed.
 ///
 /// Times are nanoseconds on the recorder's monotonic clock. *Requested* is when somebody asked for
 /// the change, *effective* when the change was known to be in force.
@@ -139,7 +139,7 @@ public struct FaultRecord: Codable, Hashable, Sendable {
 
     /// The outcome that the probes speak for.
     ///
-    /// A fault that never bit is reported as that, even if its heal failed too.
+    /// A fault that never took effect is reported as that, even if its heal failed too.
     public static func outcome(of probes: [ProbeResult]) -> Outcome {
         let failed = probes.filter { !$0.passed }
         if failed.contains(where: { $0.phase != .after }) { return .ineffective }

@@ -4,7 +4,7 @@ import LabEvents
 
 /// The requests of one class that show which keys were served, while their members served at all.
 ///
-/// The requests of an own workload have no keys that the lab knows.
+/// The requests of a user-defined workload have no keys that the lab knows.
 struct KeyRequests {
     /// A request that failed, or one second of a request that hung.
     struct Failure {
@@ -57,7 +57,7 @@ struct KeyRequests {
         }
         self.answers = self.answers.mapValues { $0.sorted() }
 
-        // Transactions wait for each other's keys, and an own workload has errors of its own.
+        // Transactions wait for each other's keys, and a user-defined workload has errors of its own.
         let isCanaryAlike = !isOwn && !history.hasValueTransactions
         let quick = served.filter { requests.wait(of: $0).count <= Self.margin }
         for (operations, hasFailed) in [(quick, false), (unserved, true)] {

@@ -63,7 +63,7 @@ package struct FinalProgress: Sendable {
             }.map(\.id)
         )
         self.survivors = reads.last { $0.call >= writes.last?.ret ?? start }.map(leases)
-        // The final requests of an own workload follow the proof, and are no part of it.
+        // The final requests of a user-defined workload follow the proof, and are no part of it.
         let failures = own.filter {
             $0.call >= start && $0.error != 0 && history.labLabel(of: $0) != History.finalLabel
         }

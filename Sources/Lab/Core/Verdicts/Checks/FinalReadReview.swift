@@ -32,7 +32,7 @@ struct FinalReadReview {
     /// The lack of a final read through a member from which the run demands progress.
     private var missingRead: Undecided? {
         let history = self.analysis.history
-        // `FinalAnswers` does this for an own workload.
+        // `FinalAnswers` does this for a user-defined workload.
         guard !history.hasOwnWorkload, let plan = history.events(of: ProgressEvent.self).last?.event
         else { return nil }
         let start = history.events(of: RunPhase.self).last { $0.event == .final }?.time ?? .min

@@ -15,7 +15,7 @@ struct ProgressChecker: Checker {
     func check(_ analysis: RunAnalysis) -> ExpectationResult {
         let history = analysis.history
         guard let progress = FinalProgress(of: history) else { return .undecided(Self.earlyEnd) }
-        // The lab cannot read the data of an own workload, whose final requests follow these writes.
+        // The lab cannot read the data of a user-defined workload, whose final requests follow these writes.
         let readsBack = !history.hasOwnWorkload
         let requests = RequestRecovery(of: history)
         let failedKind = requests.failure(in: history).map { ExpectationResult.undecided($0) }

@@ -9,7 +9,7 @@ import Timelines
 /// counted failure of the kind. So neither a slow election nor a standby's refusals count.
 package struct RequestRecovery {
     package struct Kind {
-        /// The workload's action, or the `op` of an own workload.
+        /// The workload's action, or the `op` of a user-defined workload.
         package let name: String
         fileprivate var hasWorked = false
         fileprivate var wasSentAgain = false

@@ -24,7 +24,7 @@ extension RunAnalysis {
         )
     }
 
-    /// The lab does not know the keys of an own workload, so only failures of the load can show their loss.
+    /// The lab does not know the keys of a user-defined workload, so only failures of the load can show their loss.
     private var unservedOwnKeys: Undecided? {
         guard let outage = self.writes.outages.first(where: { !$0.isClosed && $0.isPartial }) else {
             return nil

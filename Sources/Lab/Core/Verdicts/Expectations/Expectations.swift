@@ -83,7 +83,7 @@ package struct Expectations: Sendable, Hashable {
     package init() {}
 
     /// The expectations for a history that declares none: all that it has evidence for.
-    package static var unspoken: Expectations {
+    package static var undeclared: Expectations {
         var expectations = Expectations()
         expectations.watch = true
         expectations.lease = true

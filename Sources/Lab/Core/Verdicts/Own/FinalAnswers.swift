@@ -3,7 +3,7 @@ import Histories
 import LabEvents
 import Timelines
 
-/// Whether the checker of an own workload has seen the answers to the final requests.
+/// Whether the checker of a user-defined workload has seen the answers to the final requests.
 ///
 /// Without them, a healthy queue looks as if it had lost its last jobs.
 struct FinalAnswers {

@@ -1,7 +1,7 @@
 import Basics
 package import Histories
 
-/// The operations of an own workload, in the form in which its checker and its generator read them.
+/// The operations of a user-defined workload, in the form in which its checker and its generator read them.
 extension History {
     /// One JSON object; nil for an operation of the canary.
     ///

@@ -13,7 +13,7 @@ package struct ValueMessage: Sendable {
 
     package var isTransaction: Bool { self.steps[0].verb.isTransactional }
 
-    /// Nil unless it belongs to an own workload.
+    /// Nil unless it belongs to a user-defined workload.
     package var ownRequest: OwnRequest? {
         guard self.steps[0].verb.result == .json, let json = self.steps[0].value else { return nil }
         return try? OwnRequest(parsing: Array(json.utf8))

@@ -216,7 +216,7 @@ package actor FaultInjector {
         if fault.record.fault.isInstant {
             await self.heal(id)
         } else {
-            self.tell(fault.record.outcome == .effective ? .bit : .failed, fault.record)
+            self.tell(fault.record.outcome == .effective ? .tookEffect : .failed, fault.record)
         }
     }
 

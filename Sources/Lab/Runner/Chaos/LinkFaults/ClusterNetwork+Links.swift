@@ -19,8 +19,8 @@ extension ClusterNetwork: PacketNetwork {
     ) async throws -> PacketFilter.Reply {
         let link = self.rules.member(link.target) == nil ? link.reversed : link
         guard let member = self.rules.member(link.target),
-            let source = try self.place(of: link.source),
-            var target = try self.place(of: link.target)?.address
+            let source = try self.endpoint(of: link.source),
+            var target = try self.endpoint(of: link.target)?.address
         else { return .refused }
         // Silence proves nothing until the handshake and the request have crossed the zones and returned.
         let limit = limit + .nanoseconds(4 * (await injector.fabric.standing[link]?.latency ?? 0))
@@ -45,16 +45,16 @@ extension ClusterNetwork: PacketNetwork {
 
     /// Sends datagrams over a link and returns the number lost; nil if an end was removed.
     func lostDatagrams(of count: Int, over link: Link, transit: Duration) async throws -> Int? {
-        guard let source = try self.place(of: link.source),
-            let target = try self.place(of: link.target)
+        guard let source = try self.endpoint(of: link.source),
+            let target = try self.endpoint(of: link.target)
         else { return nil }
         return try await LossProbe.lost(of: count, from: source, to: target, transit: transit)
     }
 
     /// Nil if an end was removed.
     func transitProbe(over link: Link) throws -> TransitProbe? {
-        guard let source = try self.place(of: link.source),
-            let target = try self.place(of: link.target)
+        guard let source = try self.endpoint(of: link.source),
+            let target = try self.endpoint(of: link.target)
         else { return nil }
         return TransitProbe(source: source, target: target)
     }
@@ -106,7 +106,7 @@ extension ClusterNetwork: PacketNetwork {
         return count
     }
 
-    private func place(of end: LinkEnd) throws -> LossProbe.Place? {
+    private func endpoint(of end: LinkEnd) throws -> LossProbe.Endpoint? {
         guard let host = self.rules.addresses(inNamespaceOf: end).first,
             let address = SocketEnd(resolving: host, port: 0)
         else { return nil }

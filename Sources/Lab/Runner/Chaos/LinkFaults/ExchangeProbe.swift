@@ -9,8 +9,8 @@ import Platform
 /// It tests a link to a member whose protocol the lab does not know.
 enum ExchangeProbe {
     static func reply(
-        from source: LossProbe.Place,
-        to target: LossProbe.Place,
+        from source: LossProbe.Endpoint,
+        to target: LossProbe.Endpoint,
         within limit: Duration
     ) async throws -> PacketFilter.Reply {
         try await withCheckedThrowingContinuation { continuation in
@@ -25,8 +25,8 @@ enum ExchangeProbe {
     }
 
     private static func exchange(
-        _ source: LossProbe.Place,
-        _ target: LossProbe.Place,
+        _ source: LossProbe.Endpoint,
+        _ target: LossProbe.Endpoint,
         until deadline: ContinuousClock.Instant
     ) throws -> Bool {
         func isReady(_ descriptor: Int32, for event: Int32) -> Bool {

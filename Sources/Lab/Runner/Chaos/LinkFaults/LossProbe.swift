@@ -4,7 +4,7 @@ import Platform
 
 /// Measures the packet loss in one direction of a link with UDP datagrams, which are never retransmitted.
 struct LossProbe {
-    typealias Place = (namespace: NetworkNamespace, address: SocketEnd)
+    typealias Endpoint = (namespace: NetworkNamespace, address: SocketEnd)
 
     /// The number of datagrams to send: enough to lose 50 on average.
     let count: Int
@@ -22,8 +22,8 @@ struct LossProbe {
     /// `transit` is the longest time for which the relay may hold a datagram.
     static func lost(
         of count: Int,
-        from source: Place,
-        to target: Place,
+        from source: Endpoint,
+        to target: Endpoint,
         transit: Duration
     ) async throws -> Int {
         try await withCheckedThrowingContinuation { continuation in
@@ -38,8 +38,8 @@ struct LossProbe {
     /// Returns how many distinct datagrams arrived; they are numbered because reordering may duplicate them.
     private static func send(
         _ count: Int,
-        _ source: Place,
-        _ target: Place,
+        _ source: Endpoint,
+        _ target: Endpoint,
         _ transit: Duration
     ) throws -> Int {
         let (sender, _) = try self.open(Int32(SOCK_DGRAM.rawValue), at: source)
@@ -70,15 +70,15 @@ struct LossProbe {
     }
 
     /// Opens a socket of this type on a free port, and returns it with its address.
-    static func open(_ type: Int32, at place: Place) throws -> (Int32, SocketEnd) {
-        try place.namespace.enter {
+    static func open(_ type: Int32, at endpoint: Endpoint) throws -> (Int32, SocketEnd) {
+        try endpoint.namespace.enter {
             let descriptor = socket(AF_INET, type | Int32(SOCK_CLOEXEC.rawValue), 0)
             guard descriptor >= 0 else { throw PlatformError("opening", "a socket") }
-            guard place.address.withAddress({ bind(descriptor, $0, $1) }) == 0,
+            guard endpoint.address.withAddress({ bind(descriptor, $0, $1) }) == 0,
                 let address = SocketEnd({ getsockname(descriptor, $0, &$1) })
             else {
                 defer { close(descriptor) }
-                throw PlatformError("binding", "\(place.address)")
+                throw PlatformError("binding", "\(endpoint.address)")
             }
             return (descriptor, address)
         }

@@ -29,7 +29,7 @@ package struct ActivePauses: Sendable {
             throw ChaosError(
                 .unusable,
                 "unpause \(unknown)",
-                Suggestion.noMember(unknown, among: members)
+                Suggestion.unknownMemberMessage(unknown, among: members)
             )
         }
         for fault in active where fault.requestedEnd == nil {

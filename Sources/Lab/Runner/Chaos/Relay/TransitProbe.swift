@@ -13,8 +13,8 @@ struct TransitProbe {
     static let bytesMax = 48_000
     private static let datagramBytes = 1_200
 
-    let source: LossProbe.Place
-    let target: LossProbe.Place
+    let source: LossProbe.Endpoint
+    let target: LossProbe.Endpoint
 
     /// The sockets of one measurement.
     private struct Ends {

@@ -43,7 +43,7 @@ extension ClusterActions {
                 return try await control.readingLogs(for: goal).plan([goal])
             }
         }
-        let (steps, members) = try await self.directory.looking(request.plan(of:))
+        let (steps, members) = try await self.directory.withReadOnlySession(request.plan(of:))
         guard !steps.isEmpty else {
             let names = members.isEmpty ? "" : ", on \(members.joined(separator: ", "))"
             return ChangePlan(of: self.directory.name, ["run \(request.typed)\(names)"])
@@ -55,7 +55,7 @@ extension ClusterActions {
     private func planning(
         _ body: (ControlClient, ProcessControl) async throws -> ChangePlan
     ) async throws -> ChangePlan {
-        try await self.directory.looking { client in
+        try await self.directory.withReadOnlySession { client in
             let units = try await UnitStatus(of: self.directory)
             return try await body(client, ProcessControl(directory: self.directory, units: units))
         }

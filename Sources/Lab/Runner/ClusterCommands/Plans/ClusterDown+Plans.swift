@@ -69,7 +69,7 @@ extension ClusterDown {
     }
 
     private func planStop() async throws -> ChangePlan {
-        try await self.directory.looking { _ in
+        try await self.directory.withReadOnlySession { _ in
             let units = try await UnitStatus(of: self.directory)
             var plan = try await ProcessControl(directory: self.directory, units: units).plan([
                 .stopAll

@@ -69,7 +69,7 @@ extension ClusterUp {
         in directory: ClusterDirectory,
         to changed: ResolvedCluster?
     ) async throws -> ChangePlan {
-        try await directory.looking { _ in
+        try await directory.withReadOnlySession { _ in
             try await self.convergence(of: directory).plan(
                 on: UnitStatus(of: directory, as: changed)
             )

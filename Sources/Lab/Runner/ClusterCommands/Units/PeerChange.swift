@@ -144,7 +144,7 @@ struct PeerChange: Sendable {
             isForced: false,
             with: control
         )
-        self.progress(FaultText.done(record, for: nil, consequence: nil, isVerbose: false))
+        self.progress(FaultText.injected(record, for: nil, consequence: nil, isVerbose: false))
         return true
     }
 

@@ -63,11 +63,11 @@ struct Rebuild: Sendable {
         defer { try? Files.remove(file) }
         // ternd refuses to start on the copy while any member of its cluster answers.
         // The supervisor refuses to stop the members of a pending operation.
-        let spared = units.lostMembers.map(\.name) + (cluster.pendingOperation?.members ?? [])
-        let last = sources.map(\.name)
-        let others = cluster.members.map(\.name).filter { !(spared + last).contains($0) }
+        let notStopped = units.lostMembers.map(\.name) + (cluster.pendingOperation?.members ?? [])
+        let sourceNames = sources.map(\.name)
+        let others = cluster.members.map(\.name).filter { !(notStopped + sourceNames).contains($0) }
         // The sources receive writes until the others have stopped.
-        let names = others + last
+        let names = others + sourceNames
         self.progress("stopping \(names.joined(separator: ", ")), and copying the data")
         let source: String
         do {

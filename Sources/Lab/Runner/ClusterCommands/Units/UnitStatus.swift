@@ -198,7 +198,7 @@ struct UnitStatus: Sendable {
 extension ClusterDirectory {
     /// What `tern status` shows.
     package func fullStatus() async throws -> ClusterStatus {
-        try await self.looking { client in
+        try await self.withReadOnlySession { client in
             let units = try await UnitStatus(of: self)
             try await client.noteLostHosts(of: units)
             return units.added(to: try await client.status())

@@ -147,7 +147,7 @@ extension YAMLValue {
 
     func url(_ problems: inout [YAMLProblem]) -> MemberURL? {
         guard let text = self.string else { return nil }
-        do throws(MemberURL.Flaw) {
+        do throws(MemberURL.ParseError) {
             return try MemberURL(member: text)
         } catch {
             problems.append(self.problem("\"\(text)\" is not a valid member URL: \(error)"))

@@ -34,8 +34,9 @@ package struct StoreSettings: Sendable {
     }
 
     /// The URLs of a flag; none if it is not set.
-    package func urls(_ flag: String) throws(MemberURL.Flaw) -> [MemberURL] {
-        try (self.flags[flag] ?? "").split(separator: ",").map { text throws(MemberURL.Flaw) in
+    package func urls(_ flag: String) throws(MemberURL.ParseError) -> [MemberURL] {
+        try (self.flags[flag] ?? "").split(separator: ",").map {
+            text throws(MemberURL.ParseError) in
             try MemberURL(member: String(text.filter { !$0.isWhitespace }))
         }
     }

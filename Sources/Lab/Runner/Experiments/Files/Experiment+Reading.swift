@@ -252,7 +252,7 @@ extension Experiment {
                 ? "@trigger needs a condition in the key \"when\"" : nil
         }
         if self.isSequential { return "the steps of a sequential schedule cannot have conditions" }
-        // Only the generator knows the actions of an own workload.
+        // Only the generator knows the actions of a user-defined workload.
         guard case .after(let action) = condition, self.own == nil,
             !self.workload.requestActions.contains(action)
         else { return nil }

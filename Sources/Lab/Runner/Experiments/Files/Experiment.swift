@@ -116,7 +116,7 @@ package struct Experiment: Sendable, Hashable {
 
     /// The expectations of a run: the declared ones, and that a tenth of the planned requests were
     /// acknowledged, or a hundred operations, whichever is less.
-    package var held: Expectations {
+    package var effectiveExpectations: Expectations {
         var expectations = self.expectations
         // The board's workload has no final reads, and no end at which to prove anything.
         expectations.progress = expectations.lostAcks != nil || self.own != nil

@@ -8,7 +8,7 @@ package struct LaunchError: ExitCoded, Hashable {
 
     package static func unknownMember(_ name: String, known: [String]) -> LaunchError {
         LaunchError(
-            description: Suggestion.noMember(name, among: known),
+            description: Suggestion.unknownMemberMessage(name, among: known),
             exitCode: 64
         )
     }

@@ -12,7 +12,7 @@ package struct ClientRequest: Sendable {
     /// The field `op`.
     package let name: String
     package var fields: [(String, JSONText)]
-    /// The fields of a request of an own workload, which the client need not declare; nil for others.
+    /// The fields of a request of a user-defined workload, which the client need not declare; nil for others.
     private(set) var ownFields: [JSONMembers.Member]?
 
     package init(_ request: OwnRequest) {

@@ -13,7 +13,10 @@ extension ClusterPreview {
         )
         guard let name else { return renderer.all() }
         guard let member = self.cluster[name] else {
-            let message = Suggestion.noMember(name, among: self.cluster.members.map(\.name))
+            let message = Suggestion.unknownMemberMessage(
+                name,
+                among: self.cluster.members.map(\.name)
+            )
             throw YAMLError([
                 YAMLProblem(SourcePosition(file: self.file, line: 1, column: 1), message)
             ])

@@ -8,7 +8,7 @@ extension Expectations {
     /// The expectations for a simulated run that does not record how its members' clocks ran: all
     /// that can be checked without the clocks.
     static var simulated: Expectations {
-        var expectations = Expectations.unspoken
+        var expectations = Expectations.undeclared
         expectations.clockDriftMax = 0.999_999
         return expectations
     }

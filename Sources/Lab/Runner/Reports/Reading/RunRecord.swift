@@ -8,7 +8,7 @@ package struct RunRecord: Sendable {
     package var history: History
     package var expectations: Expectations
     /// Whether its expectations were declared; otherwise it is checked for all that it has evidence for.
-    package private(set) var isHeld: Bool
+    package private(set) var hasDeclaredExpectations: Bool
     private(set) var details: RunDetails
     /// What is known about the run and does not follow from its history.
     private var known = CheckOutcome()
@@ -18,8 +18,8 @@ package struct RunRecord: Sendable {
         self.history = history
         self.details = RunDetails(history)
         let recorded = Expectations.recorded(in: history)
-        self.expectations = recorded?.expectations ?? .unspoken
-        self.isHeld = recorded != nil
+        self.expectations = recorded?.expectations ?? .undeclared
+        self.hasDeclaredExpectations = recorded != nil
         if let unknown = recorded?.unknown, !unknown.isEmpty {
             self.known.undecided.append(
                 Undecided(
@@ -35,10 +35,10 @@ package struct RunRecord: Sendable {
     /// text of `verdict.json` is asked too.
     package init(ofRun history: History, told: String?) {
         self.init(ofFile: history)
-        guard !self.isHeld else { return }
+        guard !self.hasDeclaredExpectations else { return }
         if let former = told.flatMap(FormerVerdict.init) {
             self.expectations = former.expectations ?? .simulated
-            self.isHeld = former.expectations != nil
+            self.hasDeclaredExpectations = former.expectations != nil
             self.details = former.details
             self.known = former.known
         } else if !self.details.id.isEmpty {
@@ -51,10 +51,10 @@ package struct RunRecord: Sendable {
         }
     }
 
-    /// Holds its transactions to another level than the recorded one.
+    /// Checks its transactions at this level instead of the recorded one.
     package mutating func expect(_ level: IsolationLevel) {
         self.expectations.isolation = level
-        self.isHeld = true
+        self.hasDeclaredExpectations = true
     }
 
     package func evaluation() -> RunEvaluation {

@@ -175,11 +175,11 @@ extension RunReport {
     /// The probes of one phase, those that passed last.
     private static func markup(of probes: [ProbeResult]) -> String {
         let sorted =
-            probes.filter { !$0.passed } + probes.filter { $0.passed && !$0.wasAsked }
-            + probes.filter { $0.passed && $0.wasAsked }
+            probes.filter { !$0.passed } + probes.filter { $0.passed && !$0.couldObserve }
+            + probes.filter { $0.passed && $0.couldObserve }
         let lines = sorted.prefix(Self.probesMax).map { probe in
             let text = "\(HTMLPage.text(probe.name))<small>\(HTMLPage.text(probe.detail))</small>"
-            guard probe.wasAsked || !probe.passed else {
+            guard probe.couldObserve || !probe.passed else {
                 return "<div class=\"probe\"><span class=\"soft\">\(text)</span></div>"
             }
             let status = probe.passed ? RunStatus.holds : .violated

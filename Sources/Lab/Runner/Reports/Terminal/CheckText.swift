@@ -10,29 +10,30 @@ package import Verdicts
 /// what the checkers found.
 package struct CheckText: Sendable {
     package let evaluation: RunEvaluation
-    private let isHeld: Bool
+    private let hasDeclaredExpectations: Bool
 
     package init(_ record: RunRecord) {
         self.evaluation = record.evaluation()
-        self.isHeld = record.isHeld
+        self.hasDeclaredExpectations = record.hasDeclaredExpectations
     }
 
     /// The counts, the checks and the verdict.
     package var text: String {
-        guard self.isHeld else { return self.bareText }
-        return ([self.words.counts] + self.evaluation.result.lines).joined(separator: "\n")
+        guard self.hasDeclaredExpectations else { return self.textWithoutExpectations }
+        return ([self.checkerText.counts] + self.evaluation.result.lines).joined(separator: "\n")
     }
 
     /// The text for a history without expectations: the checkers' results, then any other facts.
-    private var bareText: String {
-        let text = self.words.text
+    private var textWithoutExpectations: String {
+        let text = self.checkerText.text
         let outcome = self.evaluation.outcome
-        let stated = self.words.stated
+        let stated = self.checkerText.stated
         let findings = outcome.violations.filter { !stated.violations.contains($0) }
-        let doubts = outcome.undecided.filter { !stated.undecided.contains($0) }.map(\.sentence)
+        let undecidedSentences = outcome.undecided.filter { !stated.undecided.contains($0) }
+            .map(\.sentence)
         let others =
             findings.map { "invalid (\($0.name)): \($0.sentence)\n  \($0.detail)" }
-            + doubts.map { "unknown: \($0)" }
+            + undecidedSentences.map { "unknown: \($0)" }
         let restores = [self.evaluation.restores.summary].filter { !$0.isEmpty }
         return ([text] + others + restores + self.evaluation.remarks).joined(separator: "\n")
     }
@@ -44,7 +45,7 @@ package struct CheckText: Sendable {
             ("summary", .string(self.evaluation.sentence)),
             ("remarks", .strings(self.evaluation.remarks)),
         ]
-        if self.isHeld {
+        if self.hasDeclaredExpectations {
             more.append(
                 ("expectations", .array(self.evaluation.result.checks.map(VerdictJSON.expectation)))
             )
@@ -52,16 +53,16 @@ package struct CheckText: Sendable {
         let history = self.evaluation.analysis.history
         let restores = self.evaluation.restores.map { VerdictJSON.restore($0, history) }
         if !restores.isEmpty { more.append(("restores", .array(restores))) }
-        return self.words.json(with: more)
+        return self.checkerText.json(with: more)
     }
 
     /// The checkers' results as text; a history without an answered operation is unknown, not valid.
-    private var words: VerdictText {
+    private var checkerText: VerdictText {
         var checks = self.evaluation.checks
         if checks.sweep.ok == 0, checks.sweep.verdict == .valid,
-            let doubt = self.evaluation.undecided.first
+            let undecided = self.evaluation.undecided.first
         {
-            checks.sweep.verdict = .unknown(doubt)
+            checks.sweep.verdict = .unknown(undecided)
         }
         return VerdictText(history: self.evaluation.analysis.history, checks: checks)
     }

@@ -10,8 +10,9 @@ extension RunReport {
     /// Keeps `verdict.json` if only that file has the run's expectations, as in runs of older
     /// versions.
     package func write(to directory: RunDirectory) throws {
-        let isHeld = Expectations.recorded(in: self.history) != nil
-        for form in ReportForm.allCases where form != .html && (form != .json || isHeld) {
+        let hasDeclaredExpectations = Expectations.recorded(in: self.history) != nil
+        for form in ReportForm.allCases
+        where form != .html && (form != .json || hasDeclaredExpectations) {
             try self.write(form, to: directory)
         }
         let artefacts = RunFiles(path: directory.path).artefacts()

@@ -2,7 +2,7 @@ import ClusterModel
 import Launchers
 import Platform
 
-/// What the generator and the checker of an own workload have in common.
+/// What the generator and the checker of a user-defined workload have in common.
 extension LineProcess {
     init(
         running program: Service,

@@ -9,7 +9,7 @@ import Launchers
 import Platform
 import Workloads
 
-/// Runs the user's checker on the operations of an own workload.
+/// Runs the user's checker on the operations of a user-defined workload.
 package struct OwnChecker: Sendable {
     private let program: Service
     private let timeout: Duration

@@ -4,7 +4,7 @@ import LabEvents
 import LabPlatform
 import Workloads
 
-/// The lab's own client of one member, in a run with an own workload.
+/// The lab's own client of one member, in a run with a user-defined workload.
 ///
 /// Any of the user's requests may change the data, so all are recorded.
 struct OwnClient: Sendable {

@@ -6,7 +6,7 @@ import LabEvents
 import Timelines
 import Verdicts
 
-/// The end of a run with an own workload: a write, the final requests through each member, and each kind of request again.
+/// The end of a run with a user-defined workload: a write, the final requests through each member, and each kind of request again.
 struct OwnFinale {
     private static let attempts = 3
     private static let pause = Duration.milliseconds(300)

@@ -4,7 +4,7 @@ import Launchers
 import Platform
 import Workloads
 
-/// The source of an own workload's requests: its first ones, and the user's generator.
+/// The source of a user-defined workload's requests: its first ones, and the user's generator.
 ///
 /// If the generator fails, the load ends, and the run is Inconclusive unless it has a violation.
 package actor OwnGenerator {

@@ -4,7 +4,7 @@ import LabEvents
 import LabPlatform
 import Workloads
 
-/// Tests whether a member serves an own workload, with the requests and the process of one of the load's clients.
+/// Tests whether a member serves a user-defined workload, with the requests and the process of one of the load's clients.
 ///
 /// A further client would stop in the middle of its work, and another process lacks what belongs to the
 /// connection. Either could hold or lose a lock, and make a checker convict a healthy system.

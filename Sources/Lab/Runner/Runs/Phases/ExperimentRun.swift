@@ -83,7 +83,7 @@ package struct ExperimentRun: Sendable {
         return report
     }
 
-    /// Records the findings of an own workload's checker, so that no reader of the run needs the program.
+    /// Records the findings of a user-defined workload's checker, so that no reader of the run needs the program.
     private func runChecker() async throws {
         guard let own = self.plan.experiment.own else { return }
         let recorder = self.session.recorder

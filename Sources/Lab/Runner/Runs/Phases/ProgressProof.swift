@@ -71,7 +71,8 @@ struct ProgressProof {
             writtenSince: start
         )
         // No read follows these writes, so they can neither hide a lost write nor count as one.
-        guard self.session.experiment.held.progress, self.session.hasRecovered else {
+        guard self.session.experiment.effectiveExpectations.progress, self.session.hasRecovered
+        else {
             return
         }
         let others = self.clients.filter { !writers.map(\.name).contains($0.name) }

@@ -120,7 +120,7 @@ package final class RunSession: Sendable {
         self.recorder = try RunRecorder(
             path: directory.history,
             clock: clock,
-            header: header + [experiment.held.field] + facts.settings,
+            header: header + [experiment.effectiveExpectations.field] + facts.settings,
             members: script.members + apiservers + balancers,
             workload: workload,
             hasForeignWrites: facts.prefix != nil
@@ -239,12 +239,12 @@ package final class RunSession: Sendable {
     /// Ends the load at the first violation: what comes after it shows nothing more.
     private func checkMeanwhile(under supervisor: ControlClient?) async {
         // Asked after the file was read, the supervisor knows of every fault that has affected it.
-        var held = self.experiment.held
+        var expectations = self.experiment.effectiveExpectations
         // An audit looks for all symptoms, and only wrong data makes the later ones meaningless.
         if self.experiment.isAudited {
-            (held.watch, held.lease, held.users) = (false, false, false)
+            (expectations.watch, expectations.lease, expectations.users) = (false, false, false)
         }
-        var sweeper = RunSweeper(path: self.directory.history, held: held) {
+        var sweeper = RunSweeper(path: self.directory.history, held: expectations) {
             history in
             let begun = try await supervisor?.faults().map(\.fault) ?? []
             return history.hasEvents(of: begun) ? history : nil
@@ -273,7 +273,7 @@ package final class RunSession: Sendable {
         }
     }
 
-    /// The time for a final request of an own workload; nil in any other phase, or without a recovery.
+    /// The time for a final request of a user-defined workload; nil in any other phase, or without a recovery.
     var finalTimeout: Duration? {
         guard self.liveState.snapshot.phase == .final, self.hasRecovered else { return nil }
         return self.experiment.own?.finalTimeout

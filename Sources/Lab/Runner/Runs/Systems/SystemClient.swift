@@ -58,7 +58,7 @@ actor SystemClient: ValueClient {
     }
 
     private func startProcess() async {
-        // The client of an own workload knows no request that the lab could make up.
+        // The client of a user-defined workload knows no request that the lab could make up.
         if self.session.generator == nil {
             try? await self.probe { model, symbols in model.read(symbols.intern("canary")) }
         } else if let process = try? await self.take(for: nil) {

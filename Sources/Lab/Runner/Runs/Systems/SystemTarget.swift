@@ -30,7 +30,7 @@ struct SystemTarget: LoadTarget {
     private let errors = ErrorLabels()
     private let ownClients = OwnClients()
 
-    /// The clients of an own workload, by their numbers and members; they last from the first probe to the end.
+    /// The clients of a user-defined workload, by their numbers and members; they last from the first probe to the end.
     private final class OwnClients: Sendable {
         let all = Mutex<[Int: [String: SystemClient]]>([:])
     }
@@ -71,7 +71,7 @@ struct SystemTarget: LoadTarget {
         self.supervision.session.experiment.hasWorkload ? self.cluster.replicas : []
     }
 
-    /// Only the clients of an own workload can show whether a member serves it.
+    /// Only the clients of a user-defined workload can show whether a member serves it.
     private var probedMembers: [ResolvedMember] {
         let session = self.supervision.session
         guard session.generator != nil else { return self.members }
@@ -252,7 +252,7 @@ struct SystemTarget: LoadTarget {
             "\(problem), and the workload has no client at \(unreached.joined(separator: ", ")) (see the keys clients and clientPinning)"
     }
 
-    /// The defect of the lab's client, or of the client with which an own workload is probed.
+    /// The defect of the lab's client, or of the client with which a user-defined workload is probed.
     private func defect(of client: SystemClient, at member: ResolvedMember) async -> String? {
         if let defect = await client.defect { return defect }
         for own in self.ownClients.all.withLock({ $0.values.compactMap { $0[member.name] } }) {

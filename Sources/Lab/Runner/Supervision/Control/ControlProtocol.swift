@@ -69,9 +69,9 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case checkCatchUp(member: String)
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
-    /// Log in for requests that change nothing; answered by `done`.
+    /// Begin a read-only session: log in for requests that change nothing; answered by `done`.
     case beginLook(login: [String: String])
-    /// End a look; answered by `done` if the supervisor has ended with it, because it has served only looks.
+    /// End a read-only session; answered by `done` if the supervisor has ended too, because it has served nothing else.
     case endLook
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
     case down(isOrderly: Bool)

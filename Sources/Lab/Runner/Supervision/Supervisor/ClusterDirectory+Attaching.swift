@@ -39,21 +39,22 @@ extension ClusterDirectory {
     }
 
     /// Gives `body` a client for requests that change nothing; a supervisor that had only those then ends.
-    package func looking<Value>(_ body: (ControlClient) async throws -> Value) async throws -> Value
-    {
+    package func withReadOnlySession<Value>(
+        _ body: (ControlClient) async throws -> Value
+    ) async throws -> Value {
         let client = try await self.client(after: .beginLook(login: SSHLogin.own))
         let supervision = self.supervision()
         do {
             let value = try await body(client)
-            await self.endLook(at: supervision)
+            await self.endReadOnlySession(at: supervision)
             return value
         } catch {
-            await self.endLook(at: supervision)
+            await self.endReadOnlySession(at: supervision)
             throw error
         }
     }
 
-    private func endLook(at supervision: Supervision) async {
+    private func endReadOnlySession(at supervision: Supervision) async {
         guard self.isInstalled, case .running(let record) = supervision, record.supervisor.isAlive,
             (try? await self.client.send(.endLook)) != nil
         else { return }

@@ -15,7 +15,7 @@ import Platform
 actor Supervisor {
     /// What the commands so far want of the supervisor of an installed cluster.
     private enum Use {
-        case onlyLooks, changes, ended
+        case readOnly, changes, ended
     }
 
     nonisolated let directory: ClusterDirectory
@@ -32,8 +32,8 @@ actor Supervisor {
     /// The completion of an operation that an earlier supervisor left unfinished.
     private var resumption: (fault: Fault, task: Task<Void, any Error>)?
     private var isEnding = false
-    private var use = Use.onlyLooks
-    private var openLooks = 0
+    private var use = Use.readOnly
+    private var readOnlySessions = 0
     /// The time of the last request, and the number of those in progress.
     private var activity = (time: ContinuousClock.now, requests: 0)
     private let startedAt = MonotonicClock.wallSeconds()
@@ -112,30 +112,30 @@ actor Supervisor {
         where !isResuming && !cluster.hasForeignUnits && !cluster.keepsRecord {
             try? Files.remove(ResolvedCluster.staged(path))
         }
-        // A mere look at an installed cluster changes nothing.
+        // A read-only session on an installed cluster changes nothing.
         if cluster.isInstalled != true || self.isOwnedByRun { await self.beginChanges() }
     }
 
     /// The first call continues the unfinished operation.
     private func beginChanges() async {
-        guard self.use == .onlyLooks else { return }
+        guard self.use == .readOnly else { return }
         self.use = .changes
         if let pending = await self.roster.cluster.pendingOperation { self.resume(pending) }
     }
 
-    /// Returns whether it may end, because this was the last look and nothing else was asked of it.
-    func endLook() -> Bool {
-        self.openLooks -= 1
-        guard self.use == .onlyLooks, self.openLooks == 0 else { return false }
+    /// Returns whether it may end, because this was the last read-only session and nothing else was asked of it.
+    func endReadOnlySession() -> Bool {
+        self.readOnlySessions -= 1
+        guard self.use == .readOnly, self.readOnlySessions == 0 else { return false }
         self.use = .ended
         return true
     }
 
-    private func logIn(with variables: [String: String], onlyLooks: Bool) async throws {
+    private func logIn(with variables: [String: String], isReadOnly: Bool) async throws {
         guard self.use != .ended, !self.isEnding else {
             throw ControlError("the supervisor of \(self.name) is ending")
         }
-        if onlyLooks { self.openLooks += 1 } else { await self.beginChanges() }
+        if isReadOnly { self.readOnlySessions += 1 } else { await self.beginChanges() }
         // A command without an agent, such as a monitor's status, must not cut off an operation.
         let isOperating = await self.faults.activeRecords.contains { $0.fault.operation != nil }
         if !isOperating { SSHLogin.adopt(variables) }
@@ -415,8 +415,8 @@ extension Supervisor {
         case .checkCatchUp(let name):
             try await ServiceAdmin(admin: self.admin).checkCatchUp(of: name)
         case .lostHosts(let hosts): try await self.noteLostHosts(hosts)
-        case .login(let variables): try await self.logIn(with: variables, onlyLooks: false)
-        case .beginLook(let variables): try await self.logIn(with: variables, onlyLooks: true)
+        case .login(let variables): try await self.logIn(with: variables, isReadOnly: false)
+        case .beginLook(let variables): try await self.logIn(with: variables, isReadOnly: true)
         case .resume:
             try await self.finishPendingOperation()
         case .events, .down, .endLook:

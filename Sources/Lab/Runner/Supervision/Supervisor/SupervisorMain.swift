@@ -113,7 +113,7 @@ package struct SupervisorMain: Sendable {
                     try await answer(.event(event))
                 }
             case .endLook:
-                guard await supervisor.endLook() else {
+                guard await supervisor.endReadOnlySession() else {
                     return try await answer(.refused(sentence: "it is in use", exitCode: 3))
                 }
                 await Self.answer(.down(isOrderly: true), supervisor, end, answer)

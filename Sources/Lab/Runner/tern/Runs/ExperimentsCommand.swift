@@ -30,7 +30,10 @@ struct ExperimentsCommand: ParsableCommand {
                 file: file
             )
         }
-        let table = TextTable.lay(["NAME", "PURPOSE"], entries.map { [$0.name, $0.description] })
+        let table = TextTable.render(
+            ["NAME", "PURPOSE"],
+            entries.map { [$0.name, $0.description] }
+        )
         print(try self.options.show(entries, as: Screen.output.table(table)))
     }
 }

@@ -4,7 +4,7 @@ import Platform
 extension MemberURL {
     /// Reads one URL of a flag; throws etcd's sentence about what is wrong with it.
     private init(flag text: String) throws(MemberURLError) {
-        do throws(Flaw) {
+        do throws(ParseError) {
             try self.init(parsing: text)
             guard !self.isUnix else { return }
             guard !self.text.contains(":+") else { throw .port }

@@ -9,10 +9,10 @@ package struct MemberTiming: Equatable {
     package let heartbeatTicks: Int
 
     /// The approximate number of ticks per heartbeat.
-    private static let fineness = 5
+    private static let targetTicksPerHeartbeat = 5
 
     package init(heartbeatMilliseconds: Int, electionMilliseconds: Int) {
-        let wanted = max(1, heartbeatMilliseconds / Self.fineness)
+        let wanted = max(1, heartbeatMilliseconds / Self.targetTicksPerHeartbeat)
         let divisors = [1, 2, 4, 5, 8, 10, 20, 25, 40, 50, 100]
         self.tickMilliseconds = divisors.last { $0 <= wanted } ?? 1
         self.heartbeatTicks = max(1, heartbeatMilliseconds / self.tickMilliseconds)
