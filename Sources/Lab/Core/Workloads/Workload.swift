@@ -234,7 +234,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case .transactions: TransactionsWorkload(self, clients: clients, seed: seed)
         case .api: APIWorkload(self, clients: clients, seed: seed)
         case .lock: LockWorkload(self, clients: clients, seed: seed)
-        case .own: preconditionFailure("a program draws the requests of an own workload")
+        case .own: preconditionFailure("a program draws the requests of your own workload")
         }
     }
 }

@@ -187,7 +187,7 @@ extension Experiment {
         ]
         guard let key = keys.first(where: \.value)?.key else { return }
         throw UnfitExperiment(
-            description: "\(key) needs a built-in workload; only your checker judges an own one"
+            description: "\(key) needs a built-in workload; only your checker judges your own"
         )
     }
 }
