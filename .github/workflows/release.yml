@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v0.6.0 (packaging/README.md).
+# Publishes a release for a tag such as v0.7.0 (packaging/README.md).
 name: Release
 on:
   push:
