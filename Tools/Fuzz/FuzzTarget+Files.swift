@@ -116,7 +116,7 @@ extension FuzzTarget {
             }
             let text = random.damaged(String(decoding: writer.buffer, as: UTF8.self))
             if let history = try? HistoryReader.read(Array(text.utf8)) {
-                _ = RunEvaluation(of: history, held: .undeclared, effort: .brief).sentence
+                _ = RunEvaluation(of: history, against: .undeclared, effort: .brief).sentence
             }
             let search = LinearizabilitySearch(statesMax: 10_000)
             if let history = try? JepsenReader.read(Array(random.damaged(jepsen).utf8)) {

@@ -11,8 +11,8 @@ private struct WholeCopies {
         /// Which bytes a failed sync gave up: they are seen, and no later sync writes them.
         var given: Set<Int> = []
 
-        func durableByte(_ place: Int) -> UInt8? {
-            place < self.durable.count ? self.durable[place] : nil
+        func durableByte(_ position: Int) -> UInt8? {
+            position < self.durable.count ? self.durable[position] : nil
         }
     }
 
@@ -43,8 +43,8 @@ private struct WholeCopies {
         case .sync(let file):
             self.change(file) { file in
                 var durable = file.seen
-                for place in file.given where place < durable.count {
-                    durable[place] = file.durableByte(place) ?? 0
+                for position in file.given where position < durable.count {
+                    durable[position] = file.durableByte(position) ?? 0
                 }
                 file.durable = durable
             }

@@ -34,7 +34,7 @@ import Workloads
             let result = self.simulate(kind, SwarmOptions(drawnFrom: seed))
             let verdict = RunEvaluation(
                 of: result.history.amongForeignWrites(seed: seed),
-                held: result.expectations
+                against: result.expectations
             )
             #expect(verdict.status != .violated, "seed \(seed): \(verdict.evidence)")
             if verdict.status == .inconclusive {
@@ -54,7 +54,7 @@ import Workloads
         let revision = history.watchEvents[history.watchBatches[message].events.lowerBound].keyValue
             .modRevision
         history.watchBatches.remove(at: message)
-        let finding = RunEvaluation(of: history, held: .undeclared).outcome.violations.first
+        let finding = RunEvaluation(of: history, against: .undeclared).outcome.violations.first
         #expect(finding?.name.hasPrefix("watch-") == true)
         #expect(
             finding?.detail.contains("at revision \(revision)") == true,

@@ -160,8 +160,10 @@ import Workloads
         options.watchFragmentBytes = 300
         options.downTime = 300_000_000
         for unscheduledFault in [UnscheduledFaultKind.kill, .pause] {
-            let place = try #require(UnscheduledFaultKind.allCases.firstIndex(of: unscheduledFault))
-            options.unscheduledFaults[place] = 4_000_000_000
+            let position = try #require(
+                UnscheduledFaultKind.allCases.firstIndex(of: unscheduledFault)
+            )
+            options.unscheduledFaults[position] = 4_000_000_000
         }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
@@ -247,13 +249,13 @@ import Workloads
         return found
     }
 
-    private func place(_ kind: UnscheduledFaultKind) -> Int {
+    private func position(_ kind: UnscheduledFaultKind) -> Int {
         UnscheduledFaultKind.allCases.firstIndex(of: kind) ?? 0
     }
 
     @Test func `disks that lie are seen`() {
         let found = self.findings(.lyingDisk, seeds: 1...6) { options in
-            options.unscheduledFaults[self.place(.blackout)] = 2_000_000_000
+            options.unscheduledFaults[self.position(.blackout)] = 2_000_000_000
             options.downTime = 100_000_000
             options.commitTicks = 50
         }

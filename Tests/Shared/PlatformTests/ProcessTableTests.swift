@@ -60,8 +60,8 @@ import Testing
     }
 
     @Test func `An address is known by number, and localhost is of IPv4`() {
-        #expect(SocketEnd(resolving: "localhost", port: 7)?.description == "127.0.0.1:7")
-        #expect(SocketEnd(resolving: "127.1.0.3", port: 7)?.description == "127.1.0.3:7")
-        #expect(SocketEnd(resolving: "::1", port: 7)?.description == "[::1]:7")
+        #expect(IPSocketAddress(resolving: "localhost", port: 7)?.description == "127.0.0.1:7")
+        #expect(IPSocketAddress(resolving: "127.1.0.3", port: 7)?.description == "127.1.0.3:7")
+        #expect(IPSocketAddress(resolving: "::1", port: 7)?.description == "[::1]:7")
     }
 }

@@ -5,7 +5,7 @@ extension CheckerResults {
     /// Checks a history without restores.
     init(
         of history: History,
-        held expectations: Expectations,
+        against expectations: Expectations,
         leases: LeaseOptions,
         effort: RunEvaluation.Effort
     ) {
@@ -20,7 +20,7 @@ extension CheckerResults {
     }
 
     /// The violations and open questions of the expected checks.
-    func outcome(held expectations: Expectations) -> CheckOutcome {
+    func outcome(against expectations: Expectations) -> CheckOutcome {
         var outcome = CheckOutcome(undecided: self.undecided)
         switch expectations.checksOrder ? self.order : .valid {
         case .valid: break
@@ -41,7 +41,8 @@ extension CheckerResults {
     }
 
     func violates(_ expectations: Expectations) -> Bool {
-        self.outcome(held: expectations).status == .violated || self.losesTooMuch(for: expectations)
+        self.outcome(against: expectations).status == .violated
+            || self.losesTooMuch(for: expectations)
     }
 
     private func losesTooMuch(for expectations: Expectations) -> Bool {

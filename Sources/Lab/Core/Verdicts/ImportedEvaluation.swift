@@ -9,8 +9,8 @@ package struct ImportedEvaluation {
     package let status: RunStatus
     package let verdict: ImportedVerdict
 
-    package init(of history: History, held expectations: Expectations) {
-        let evaluation = RunEvaluation(of: history, held: expectations)
+    package init(of history: History, against expectations: Expectations) {
+        let evaluation = RunEvaluation(of: history, against: expectations)
         guard let verdict = evaluation.imported else {
             preconditionFailure("\(evaluation.model) has no summary for an imported history")
         }
@@ -18,7 +18,7 @@ package struct ImportedEvaluation {
             (self.status, self.verdict) = (evaluation.status, verdict)
             return
         }
-        let statusByTime = RunEvaluation(of: sorted, held: expectations).status
+        let statusByTime = RunEvaluation(of: sorted, against: expectations).status
         guard statusByTime != evaluation.status else {
             (self.status, self.verdict) = (evaluation.status, verdict)
             return

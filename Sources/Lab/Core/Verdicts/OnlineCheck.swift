@@ -18,7 +18,7 @@ package struct OnlineCheck: Sendable {
     /// The number of operations that `checkOrder` has examined.
     package private(set) var orderedCount = 0
 
-    package init(held expectations: Expectations) {
+    package init(against expectations: Expectations) {
         var expectations = expectations
         // Lost writes show only in the final reads.
         expectations.lostAcks = nil
@@ -46,7 +46,7 @@ package struct OnlineCheck: Sendable {
         self.nextEpochCheck = history.operations.count * 9 / 8 + 1
         let likely = PlacedHistory(history, Epochs(of: history, faults: history.faults))
         let placed = likely.with(likely.placement.relaxed)
-        let results = CheckerResults(epochsOf: placed, held: self.expectations, effort: .brief)
+        let results = CheckerResults(epochsOf: placed, against: self.expectations, effort: .brief)
         guard case .invalid(let violation) = results.order else { return nil }
         return violation
     }
@@ -68,6 +68,6 @@ package struct OnlineCheck: Sendable {
     ///
     /// Beside other clients, `checkOrder` finds some violations only every few thousand operations.
     package func judge(_ history: History) -> CheckOutcome {
-        RunEvaluation(of: history, held: self.expectations, effort: .brief).outcome
+        RunEvaluation(of: history, against: self.expectations, effort: .brief).outcome
     }
 }

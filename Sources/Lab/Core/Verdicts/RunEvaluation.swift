@@ -58,7 +58,7 @@ package final class RunEvaluation: Sendable {
     ///   - effort: How hard the checkers try.
     package init(
         of history: History,
-        held expectations: Expectations,
+        against expectations: Expectations,
         model: (any DataModel)? = nil,
         known: CheckOutcome = CheckOutcome(),
         unknown: [UnknownTime] = [],
@@ -66,7 +66,7 @@ package final class RunEvaluation: Sendable {
     ) {
         let analysis = RunAnalysis(of: history, unknown: unknown)
         let model = model ?? history.model
-        var data = model.check(analysis, held: expectations, effort: effort)
+        var data = model.check(analysis, against: expectations, effort: effort)
         data.results.sweep.verdict = data.results.sweep.verdict.explained(in: analysis)
         data.results.order = data.results.order.explained(in: analysis)
         self.analysis = analysis
@@ -75,7 +75,7 @@ package final class RunEvaluation: Sendable {
         self.restores = data.restores
         self.findings = Findings(
             of: analysis,
-            held: expectations,
+            against: expectations,
             model: model,
             data: data,
             known: known
@@ -83,7 +83,7 @@ package final class RunEvaluation: Sendable {
         self.orderCheck = data.name
         self.scope = ExpectationResult.Scope(
             of: analysis,
-            held: expectations,
+            against: expectations,
             hasLostWrites: data.results.lostWrites?.isEmpty == false
         )
         self.hasRemarks = true

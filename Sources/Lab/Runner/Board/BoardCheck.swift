@@ -29,7 +29,7 @@ actor BoardCheck {
         let liveState = self.session.liveState
         var sweeper = RunSweeper(
             path: self.session.directory.history,
-            held: self.session.experiment.effectiveExpectations,
+            against: self.session.experiment.effectiveExpectations,
             isOnlyCheck: true
         ) {
             await self.confirmed($0)

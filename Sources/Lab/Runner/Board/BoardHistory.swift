@@ -61,7 +61,7 @@ actor BoardHistory {
         let run = self.session.liveState.snapshot
         await self.readMore()
         let expectations = isRun ? self.session.experiment.effectiveExpectations : nil
-        let tile = BoardTile.verdict(of: run, self.tail.history, heldTo: expectations)
+        let tile = BoardTile.verdict(of: run, self.tail.history, against: expectations)
         let effective = self.session.experiment.effectiveExpectations
         guard tile.tone == .holds, !effective.linearizable, effective.isolation == nil else {
             return tile

@@ -42,7 +42,7 @@ extension BoardTile {
     package static func verdict(
         of run: LiveRunState.Snapshot,
         _ history: History,
-        heldTo expectations: Expectations?
+        against expectations: Expectations?
     ) -> BoardTile {
         if run.violation != nil { return BoardTile(.violated, "Violated", "see the witness below") }
         if let problem = run.checkProblem {

@@ -11,7 +11,7 @@ package struct SimulationListing: Codable, Hashable, Sendable {
         package var replay: String
     }
 
-    /// A place of the table of `Coverage` that a run can get to.
+    /// A cell of the table of `Coverage` that a run can reach.
     package struct Cell: Codable, Hashable, Sendable {
         /// `hazards`, `faults` or `membership`.
         package var group: String

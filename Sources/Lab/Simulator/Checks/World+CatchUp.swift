@@ -25,7 +25,7 @@ extension World {
                 core.cluster.member(node.id) != nil, self.isHealthy(leader), self.isHealthy(node),
                 self.isClear(leader, node)
             else { continue }
-            let connection = self.network[leader.place, node.place].generation
+            let connection = self.network[leader.index, node.index].generation
             node.lag = LagRecord(
                 term: core.term,
                 connection: connection,
@@ -36,7 +36,7 @@ extension World {
                 applied < earlier.commitIndex
             else { continue }
             node.lag?.since = earlier.since
-            let transfer = self.network.links[Network.link(leader.place, node.place)].snapshotTime
+            let transfer = self.network.links[Network.link(leader.index, node.index)].snapshotTime
             guard self.now - earlier.since > 10_000_000_000 + 2 * transfer else { continue }
             self.fail(
                 .catchUp,

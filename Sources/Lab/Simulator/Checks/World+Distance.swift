@@ -28,7 +28,7 @@ extension World {
             self.fail(.distance, "the cluster lost its leader without a fault")
             return true
         }
-        let follower = self.voters.first { $0.place != leader } ?? self.nodes[leader]
+        let follower = self.voters.first { $0.index != leader } ?? self.nodes[leader]
         let receivers =
             switch required.receivers {
             case .everyVoter: self.voters
@@ -45,7 +45,7 @@ extension World {
             self.openRequiredCalls += 1
             self.call(
                 .required(refusals: refusals.map(\.message)),
-                node.place,
+                node.index,
                 .other(request, required.shape),
                 -1,
                 timeout: self.options.recoveryTime

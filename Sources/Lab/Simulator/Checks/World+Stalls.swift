@@ -15,7 +15,7 @@ struct StallRecord {
 
 /// The renewals that reached a leader before it began to revoke their leases.
 struct RenewalRecord {
-    var calls: [(place: Int32, serial: UInt32, lease: Int64, term: UInt64)] = []
+    var calls: [(handle: Int32, serial: UInt32, lease: Int64, term: UInt64)] = []
     /// The core's count of expired leases at the last check.
     var expiredCount = 0
 }
@@ -78,8 +78,8 @@ extension World {
 
     /// Whether two nodes are connected, and nothing delays their messages.
     func isClear(_ one: Node, _ other: Node) -> Bool {
-        let ways = [Network.link(one.place, other.place), Network.link(other.place, one.place)]
-        return self.network[one.place, other.place].isOpen
+        let ways = [Network.link(one.index, other.index), Network.link(other.index, one.index)]
+        return self.network[one.index, other.index].isOpen
             && ways.allSatisfy { way in
                 let link = self.network.links[way]
                 return link.cuts == 0 && link.latency == 0 && link.jitter == 0
@@ -107,12 +107,13 @@ extension World {
     }
 
     /// Records a request that reaches a node, if it is a renewal in time.
-    func recordRenewal(_ request: ReplicaRequest, _ place: Int32, _ serial: UInt32, at node: Node) {
+    func recordRenewal(_ request: ReplicaRequest, _ handle: Int32, _ serial: UInt32, at node: Node)
+    {
         guard case .leaseKeepAlive(let renewal) = request, let core = node.core,
             core.isLeader, !core.keyspace.lessor.isBeingRevoked(renewal.id)
         else { return }
-        node.renewals.calls.removeAll { !self.isWaiting($0.place, $0.serial, at: node) }
-        node.renewals.calls.append((place, serial, renewal.id, core.term))
+        node.renewals.calls.removeAll { !self.isWaiting($0.index, $0.serial, at: node) }
+        node.renewals.calls.append((handle, serial, renewal.id, core.term))
     }
 
     /// Checks after a turn that no lease has expired while its renewal waits.
@@ -120,7 +121,7 @@ extension World {
         guard core.counts.leasesExpired != node.renewals.expiredCount else { return }
         node.renewals.expiredCount = core.counts.leasesExpired
         for call in node.renewals.calls
-        where call.term == core.term && self.isWaiting(call.place, call.serial, at: node)
+        where call.term == core.term && self.isWaiting(call.handle, call.serial, at: node)
             && core.keyspace.lessor.isBeingRevoked(call.lease)
         {
             return self.fail(
@@ -130,8 +131,8 @@ extension World {
         }
     }
 
-    private func isWaiting(_ place: Int32, _ serial: UInt32, at node: Node) -> Bool {
-        guard let call = self.calls[place, serial] else { return false }
-        return call.node == node.place && call.state == .open(life: node.life)
+    private func isWaiting(_ handle: Int32, _ serial: UInt32, at node: Node) -> Bool {
+        guard let call = self.calls[handle, serial] else { return false }
+        return call.node == node.index && call.state == .open(life: node.life)
     }
 }

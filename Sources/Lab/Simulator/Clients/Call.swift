@@ -28,7 +28,7 @@ struct Call {
     }
 
     var asker: Asker
-    /// Tells calls apart that had the same place one after the other.
+    /// Tells calls apart that had the same handle one after the other.
     var serial: UInt32
     var node: Int
     /// The life of the node's process when the request left.
@@ -152,43 +152,43 @@ struct CallTable {
     private var free: [Int32] = []
     private var serial: UInt32 = 0
 
-    mutating func add(_ call: Call) -> (place: Int32, serial: UInt32) {
+    mutating func add(_ call: Call) -> (handle: Int32, serial: UInt32) {
         var call = call
         self.serial &+= 1
         call.serial = self.serial
-        if let place = self.free.popLast() {
-            self.calls[Int(place)] = call
-            return (place, self.serial)
+        if let handle = self.free.popLast() {
+            self.calls[Int(handle)] = call
+            return (handle, self.serial)
         }
         self.calls.append(call)
         return (Int32(self.calls.count - 1), self.serial)
     }
 
     /// A call, if it is not over.
-    subscript(_ place: Int32, _ serial: UInt32) -> Call? {
-        guard let call = self.calls[Int(place)], call.serial == serial else { return nil }
+    subscript(_ handle: Int32, _ serial: UInt32) -> Call? {
+        guard let call = self.calls[Int(handle)], call.serial == serial else { return nil }
         return call
     }
 
-    mutating func update(_ place: Int32, _ change: (inout Call) -> Void) {
-        guard var call = self.calls[Int(place)] else { return }
-        self.calls[Int(place)] = nil
+    mutating func update(_ handle: Int32, _ change: (inout Call) -> Void) {
+        guard var call = self.calls[Int(handle)] else { return }
+        self.calls[Int(handle)] = nil
         change(&call)
-        self.calls[Int(place)] = call
+        self.calls[Int(handle)] = call
     }
 
-    mutating func remove(_ place: Int32, _ serial: UInt32) -> Call? {
-        guard let call = self[place, serial] else { return nil }
-        self.calls[Int(place)] = nil
-        self.free.append(place)
+    mutating func remove(_ handle: Int32, _ serial: UInt32) -> Call? {
+        guard let call = self[handle, serial] else { return nil }
+        self.calls[Int(handle)] = nil
+        self.free.append(handle)
         return call
     }
 
-    static func token(_ place: Int32, _ serial: UInt32) -> UInt64 {
-        UInt64(serial) << 32 | UInt64(UInt32(bitPattern: place))
+    static func token(_ handle: Int32, _ serial: UInt32) -> UInt64 {
+        UInt64(serial) << 32 | UInt64(UInt32(bitPattern: handle))
     }
 
-    static func place(_ token: UInt64) -> (place: Int32, serial: UInt32) {
+    static func handle(_ token: UInt64) -> (handle: Int32, serial: UInt32) {
         (Int32(truncatingIfNeeded: token), UInt32(token >> 32))
     }
 }

@@ -78,22 +78,22 @@ struct WatchTable {
         self.open.removeAll { $0 == stream }
     }
 
-    /// Keeps a message that is on its way; returns its place.
+    /// Keeps a message that is on its way; returns its handle.
     mutating func take(_ message: Message) -> Int32 {
-        if let place = self.free.popLast() {
-            self.messages[Int(place)] = message
-            return place
+        if let handle = self.free.popLast() {
+            self.messages[Int(handle)] = message
+            return handle
         }
         self.messages.append(message)
         return Int32(self.messages.count - 1)
     }
 
-    func stream(of place: Int32) -> Int? { self.messages[Int(place)]?.stream }
+    func stream(of handle: Int32) -> Int? { self.messages[Int(handle)]?.stream }
 
-    mutating func remove(_ place: Int32) -> Message? {
+    mutating func remove(_ handle: Int32) -> Message? {
         var message: Message?
-        swap(&message, &self.messages[Int(place)])
-        if message != nil { self.free.append(place) }
+        swap(&message, &self.messages[Int(handle)])
+        if message != nil { self.free.append(handle) }
         return message
     }
 }

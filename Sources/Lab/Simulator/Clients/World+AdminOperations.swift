@@ -15,37 +15,37 @@ extension World {
     func runAdminOperation(_ kind: Int) {
         guard self.phase == .faults else { return }
         self.planAdminOperation(kind)
-        let places = self.nodes.filter(\.isUp).map(\.place)
-        guard !places.isEmpty else { return }
-        let place = places[self.random.below(places.count)]
+        let nodeIndices = self.nodes.filter(\.isUp).map(\.index)
+        guard !nodeIndices.isEmpty else { return }
+        let nodeIndex = nodeIndices[self.random.below(nodeIndices.count)]
         switch AdminOperationKind.allCases[kind] {
-        case .compact: self.compact(place)
+        case .compact: self.compact(nodeIndex)
         case .moveLeader: self.moveLeader()
-        case .lease: self.tendLeases(place)
-        case .defrag: self.ask(.defrag, place, .commitBarrier, .defragment)
-        case .reconfigure: self.reconfigure(place)
-        case .inspect: self.inspect(place)
+        case .lease: self.tendLeases(nodeIndex)
+        case .defrag: self.ask(.defrag, nodeIndex, .commitBarrier, .defragment)
+        case .reconfigure: self.reconfigure(nodeIndex)
+        case .inspect: self.inspect(nodeIndex)
         }
     }
 
     private func ask(
         _ kind: AdminOperationKind,
-        _ place: Int,
+        _ nodeIndex: Int,
         _ request: ReplicaRequest,
         _ shape: RPCShape,
         timeout: Int64 = 8_000_000_000
     ) {
-        self.call(.adminOperation(kind), place, .other(request, shape), -1, timeout: timeout)
+        self.call(.adminOperation(kind), nodeIndex, .other(request, shape), -1, timeout: timeout)
     }
 
-    private func compact(_ place: Int) {
+    private func compact(_ nodeIndex: Int) {
         let revision = self.operator.knownRevision - self.random.upTo(100)
         guard revision > 1 else { return }
         self.operator.process += 1
         self.operator.compactedRevision = revision
         let id = self.history.invoke(
             process: self.operator.process,
-            member: Int16(place),
+            member: Int16(nodeIndex),
             label: self.history.label("compact"),
             compactingTo: revision,
             at: self.now
@@ -53,7 +53,7 @@ extension World {
         let request = CompactionRequest(revision: revision, physical: self.random.chance(0.5))
         self.call(
             .adminOperation(.compact),
-            place,
+            nodeIndex,
             .compact(request.encode()),
             id,
             timeout: 5_000_000_000
@@ -61,7 +61,7 @@ extension World {
     }
 
     /// Writes a key and reads it as it was before the compaction: refused as a whole (etcd #18667).
-    private func readForgotten(_ place: Int) {
+    private func readForgotten(_ nodeIndex: Int) {
         guard self.phase == .faults, self.random.chance(0.5) else { return }
         self.operator.process += 1
         let key = self.history.symbols.intern("operator")
@@ -74,7 +74,7 @@ extension World {
         )
         let id = self.history.invoke(
             process: self.operator.process,
-            member: Int16(place),
+            member: Int16(nodeIndex),
             label: self.history.label("forgotten"),
             transaction: transaction,
             at: self.now
@@ -86,7 +86,7 @@ extension World {
         )
         self.call(
             .adminOperation(.compact),
-            place,
+            nodeIndex,
             CallMessage(request),
             id,
             timeout: 5_000_000_000
@@ -102,46 +102,51 @@ extension World {
         self.ask(.moveLeader, leader, .moveLeader(MoveLeaderRequest(targetID: target)), .moveLeader)
     }
 
-    func grantLease(_ place: Int) {
+    func grantLease(_ nodeIndex: Int) {
         self.operator.leaseCount += 1
         // Above those that clients choose.
         let id = 1 << 40 | self.operator.leaseCount
         self.operator.leases.append(id)
         let ttl = Int64(1 + self.random.below(10))
-        self.ask(.lease, place, .leaseGrant(LeaseGrantRequest(ttl: ttl, id: id)), .leaseGrant)
+        self.ask(.lease, nodeIndex, .leaseGrant(LeaseGrantRequest(ttl: ttl, id: id)), .leaseGrant)
     }
 
-    private func tendLeases(_ place: Int) {
+    private func tendLeases(_ nodeIndex: Int) {
         let draw = self.random.below(4)
-        guard draw > 0, !self.operator.leases.isEmpty else { return self.grantLease(place) }
+        guard draw > 0, !self.operator.leases.isEmpty else { return self.grantLease(nodeIndex) }
         let id = self.operator.leases[self.random.below(self.operator.leases.count)]
         switch draw {
         case 1:
-            self.ask(.lease, place, .leaseKeepAlive(LeaseKeepAliveRequest(id: id)), .leaseKeepAlive)
-        case 2: self.ask(.lease, place, .leaseRevoke(LeaseRevokeRequest(id: id)), .leaseRevoke)
+            self.ask(
+                .lease,
+                nodeIndex,
+                .leaseKeepAlive(LeaseKeepAliveRequest(id: id)),
+                .leaseKeepAlive
+            )
+        case 2: self.ask(.lease, nodeIndex, .leaseRevoke(LeaseRevokeRequest(id: id)), .leaseRevoke)
         default:
             let request = LeaseTimeToLiveRequest(id: id, keys: true)
-            self.ask(.lease, place, .leaseTimeToLive(request), .leaseTimeToLive)
+            self.ask(.lease, nodeIndex, .leaseTimeToLive(request), .leaseTimeToLive)
         }
     }
 
-    private func inspect(_ place: Int) {
+    private func inspect(_ nodeIndex: Int) {
         switch self.random.below(4) {
-        case 0: self.ask(.inspect, place, .hashKV(HashKVRequest(revision: 0)), .hashKV)
-        case 1: self.ask(.inspect, place, .status(StatusRequest()), .status)
-        case 2: self.ask(.inspect, place, .hash(HashRequest()), .hash)
+        case 0: self.ask(.inspect, nodeIndex, .hashKV(HashKVRequest(revision: 0)), .hashKV)
+        case 1: self.ask(.inspect, nodeIndex, .status(StatusRequest()), .status)
+        case 2: self.ask(.inspect, nodeIndex, .hash(HashRequest()), .hash)
         default:
             let request = MemberListRequest(linearizable: true)
-            self.ask(.inspect, place, .memberList(request), .memberList)
+            self.ask(.inspect, nodeIndex, .memberList(request), .memberList)
         }
     }
 
     // Membership.
 
     /// Adds a learner, promotes it, removes somebody: one change at a time.
-    func reconfigure(_ place: Int) {
-        guard let core = self.nodes[place].core else { return }
-        guard !self.operator.isReconfiguring else { return self.interfere(place, core) }
+    func reconfigure(_ nodeIndex: Int) {
+        guard let core = self.nodes[nodeIndex].core else { return }
+        guard !self.operator.isReconfiguring else { return self.interfere(nodeIndex, core) }
         let learners = core.cluster.learners
         let voters = core.cluster.voters
         // Where data is damaged the operator replaces what died and removes nobody else: a minority
@@ -151,24 +156,24 @@ extension World {
         if let learner = learners.first, !keepsLearner || voters.count < self.options.voters,
             self.random.chance(self.options.promotion)
         {
-            return self.promote(learner.id, through: place)
+            return self.promote(learner.id, through: nodeIndex)
         }
         let dead = core.cluster.members.first { member in
-            self.place(of: member.id).map { self.nodes[$0].state == .dead } ?? false
+            self.nodeIndex(of: member.id).map { self.nodes[$0].state == .dead } ?? false
         }
         if replaces, let dead {
-            return self.remove(dead.id, through: place)
+            return self.remove(dead.id, through: nodeIndex)
         }
         let wantsMore =
             replaces
             ? voters.count < self.options.voters || keepsLearner
             : voters.count < 3 || voters.count < 7 && self.random.chance(0.5)
         if wantsMore, learners.isEmpty, self.nodes.count < Network.nodesMax {
-            return self.addMember(through: place)
+            return self.addMember(through: nodeIndex)
         }
         guard !replaces else { return }
-        if let target = self.prepareRemovalPartition(place, core) {
-            self.remove(target, through: place)
+        if let target = self.prepareRemovalPartition(nodeIndex, core) {
+            self.remove(target, through: nodeIndex)
         } else if !self.defersUntilTriggered(.removal) {
             self.remove(nil)
         }
@@ -189,18 +194,18 @@ extension World {
         }
     }
 
-    private func addMember(through place: Int) {
+    private func addMember(through nodeIndex: Int) {
         let number = self.nodes.count + 1
         let request = MemberAddRequest(
             peerURLs: [Self.peerURL(number)],
             isLearner: self.random.chance(0.8)
         )
-        self.change(.add(number), place, .memberAdd(request, id: UInt64(number)), .memberAdd)
+        self.change(.add(number), nodeIndex, .memberAdd(request, id: UInt64(number)), .memberAdd)
     }
 
-    private func promote(_ id: UInt64, through place: Int) {
+    private func promote(_ id: UInt64, through nodeIndex: Int) {
         let request = MemberPromoteRequest(id: id)
-        self.change(.promote(id), place, .memberPromote(request), .memberPromote)
+        self.change(.promote(id), nodeIndex, .memberPromote(request), .memberPromote)
     }
 
     /// Removes a member, or anybody, unless another change is under way or nobody would be left.
@@ -210,18 +215,18 @@ extension World {
         let asked = others[self.random.below(others.count)]
         guard let cluster = asked.core?.cluster, cluster.voters.count > 1 else { return }
         let target = id ?? cluster.members[self.random.below(cluster.members.count)].id
-        if cluster.member(target) != nil { self.remove(target, through: asked.place) }
+        if cluster.member(target) != nil { self.remove(target, through: asked.index) }
     }
 
-    private func remove(_ id: UInt64, through place: Int) {
+    private func remove(_ id: UInt64, through nodeIndex: Int) {
         let request = MemberRemoveRequest(id: id)
-        self.change(.remove(id), place, .memberRemove(request), .memberRemove)
+        self.change(.remove(id), nodeIndex, .memberRemove(request), .memberRemove)
     }
 
     /// Has the cluster split when two voters are to leave at the same time, and returns one of them; a
     /// second operator asks for the other's removal.
     private func prepareRemovalPartition(
-        _ place: Int,
+        _ nodeIndex: Int,
         _ core: ReplicaCore<MemoryBackend>
     ) -> UInt64? {
         let voters = core.cluster.voters.map(\.id)
@@ -234,29 +239,34 @@ extension World {
             leaving: leaving,
             changes: 1 + self.random.below(2)
         )
-        self.ask(.inspect, place, .memberRemove(MemberRemoveRequest(id: leaving[1])), .memberRemove)
+        self.ask(
+            .inspect,
+            nodeIndex,
+            .memberRemove(MemberRemoveRequest(id: leaving[1])),
+            .memberRemove
+        )
         return leaving[0]
     }
 
     /// A second operator removes a voter while the first one's change is under way: one has to wait.
-    private func interfere(_ place: Int, _ core: ReplicaCore<MemoryBackend>) {
+    private func interfere(_ nodeIndex: Int, _ core: ReplicaCore<MemoryBackend>) {
         let voters = core.cluster.voters
         guard !self.damages, voters.count > 3, self.random.chance(0.3) else { return }
         let request = MemberRemoveRequest(id: voters[self.random.below(voters.count)].id)
-        self.ask(.inspect, place, .memberRemove(request), .memberRemove)
+        self.ask(.inspect, nodeIndex, .memberRemove(request), .memberRemove)
     }
 
     private func change(
         _ change: Operator.Change,
-        _ place: Int,
+        _ nodeIndex: Int,
         _ request: ReplicaRequest,
         _ shape: RPCShape
     ) {
         self.operator.isReconfiguring = true
         self.operator.change = change
         self.operator.sighting = self.sighting(of: change)
-        self.planTornReconfiguration(sparing: place)
-        self.ask(.reconfigure, place, request, shape)
+        self.planTornReconfiguration(sparing: nodeIndex)
+        self.ask(.reconfigure, nodeIndex, request, shape)
     }
 
     /// A member that was added, for certain or perhaps, is started.
@@ -268,8 +278,8 @@ extension World {
             ClusterMember(id: UInt64(number), peerURLs: [Self.peerURL(number)], isLearner: true)
         )
         let node = self.addNode(founding: nil, firstMembers: members)
-        self.trace.note("joins", Int32(node.place), at: self.now)
-        self.plan(.start(Int32(node.place), life: 0), within: 500_000_000)
+        self.trace.note("joins", Int32(node.index), at: self.now)
+        self.plan(.start(Int32(node.index), life: 0), within: 500_000_000)
     }
 
     // What came of it.

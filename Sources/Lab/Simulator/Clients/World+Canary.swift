@@ -17,13 +17,13 @@ extension World {
         let id = self.history.invoke(
             request.operation,
             process: request.process,
-            member: Int16(node.place),
+            member: Int16(node.index),
             at: self.now
         )
         self.canaryRequests[request.process] = request
         self.call(
             .canary(process: request.process),
-            node.place,
+            node.index,
             message,
             id,
             timeout: self.options.clientTimeout

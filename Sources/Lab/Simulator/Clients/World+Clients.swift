@@ -99,12 +99,12 @@ extension World {
         if node.state == .retired || node.state == .dead { return true }
         guard self.phase != .faults else { return false }
         let voters = self.voters
-        return !voters.isEmpty && !voters.contains { $0.place == node.place }
+        return !voters.isEmpty && !voters.contains { $0.index == node.index }
     }
 
     /// The members with a vote, as the leader knows them, except those that are left broken.
     var voters: [Node] {
-        self.members.filter { $0.core?.isLearner == false && !self.abandoned.contains($0.place) }
+        self.members.filter { $0.core?.isLearner == false && !self.abandoned.contains($0.index) }
     }
 
     private func repin(_ number: Int) {
@@ -112,7 +112,7 @@ extension World {
         let living = self.nodes.filter { $0.state == .up || $0.state == .down }
         let candidates = voters.isEmpty ? living : voters
         guard !candidates.isEmpty else { return }
-        self.clients[number].node = candidates[number % candidates.count].place
+        self.clients[number].node = candidates[number % candidates.count].index
         self.clients[number].process += Int32(self.options.clients)
     }
 
@@ -140,7 +140,7 @@ extension World {
         _ operation: OperationID,
         timeout: Int64
     ) {
-        let (place, serial) = self.calls.add(
+        let (handle, serial) = self.calls.add(
             Call(
                 asker: asker,
                 serial: 0,
@@ -151,9 +151,9 @@ extension World {
                 operation: operation
             )
         )
-        self.queue.push(.timeout(place, serial: serial), at: self.now + timeout)
+        self.queue.push(.timeout(handle, serial: serial), at: self.now + timeout)
         guard self.clientCuts[node] == 0 else { return }
-        self.queue.push(.request(place, serial: serial), at: self.now + self.clientLatency())
+        self.queue.push(.request(handle, serial: serial), at: self.now + self.clientLatency())
     }
 
     func clientLatency() -> Int64 {
@@ -161,10 +161,10 @@ extension World {
     }
 
     /// A request arrives at its member.
-    func request(_ place: Int32, _ serial: UInt32, _ event: Event) {
-        guard let call = self.calls[place, serial] else { return }
+    func request(_ handle: Int32, _ serial: UInt32, _ event: Event) {
+        guard let call = self.calls[handle, serial] else { return }
         let node = self.nodes[call.node]
-        guard node.isUp, let core = node.core else { return self.refuse(place, serial) }
+        guard node.isUp, let core = node.core else { return self.refuse(handle, serial) }
         guard !node.isPaused else {
             node.held.append(event)
             return
@@ -176,43 +176,43 @@ extension World {
             range.serializable = true
             request = .range(range)
         }
-        self.calls.update(place) { $0.state = .open(life: node.life) }
-        self.recordRenewal(request, place, serial, at: node)
-        core.request(CallTable.token(place, serial), request, by: self.caller(of: call))
+        self.calls.update(handle) { $0.state = .open(life: node.life) }
+        self.recordRenewal(request, handle, serial, at: node)
+        core.request(CallTable.token(handle, serial), request, by: self.caller(of: call))
         self.planTurn(node)
     }
 
-    private func refuse(_ place: Int32, _ serial: UInt32) {
-        guard let call = self.calls[place, serial], self.clientCuts[call.node] == 0 else { return }
-        self.calls.update(place) { $0.state = .answered }
-        self.queue.push(.refused(place, serial: serial), at: self.now + self.clientLatency())
+    private func refuse(_ handle: Int32, _ serial: UInt32) {
+        guard let call = self.calls[handle, serial], self.clientCuts[call.node] == 0 else { return }
+        self.calls.update(handle) { $0.state = .answered }
+        self.queue.push(.refused(handle, serial: serial), at: self.now + self.clientLatency())
     }
 
     /// The calls at a process that ended break.
     func breakCalls(of node: Node) {
-        for (place, call) in self.calls.calls.enumerated() {
-            guard let call, call.node == node.place, case .open = call.state else { continue }
-            self.refuse(Int32(place), call.serial)
+        for (handle, call) in self.calls.calls.enumerated() {
+            guard let call, call.node == node.index, case .open = call.state else { continue }
+            self.refuse(Int32(handle), call.serial)
         }
     }
 
     func reply(_ node: Node, _ reply: Reply) {
         guard reply.token != CallTable.ending else { return }
-        let (place, serial) = CallTable.place(reply.token)
-        guard let call = self.calls[place, serial] else { return }
+        let (handle, serial) = CallTable.handle(reply.token)
+        guard let call = self.calls[handle, serial] else { return }
         switch reply.result {
         case .message(let range):
             let bytes = Array(node.effects.bytes[range])
-            self.calls.update(place) { $0.answer += bytes }
+            self.calls.update(handle) { $0.answer += bytes }
         case .part(let range):
             let bytes = Array(node.effects.bytes[range])
-            return self.calls.update(place) { $0.answer += bytes }
-        case .failed(let error): self.calls.update(place) { $0.error = error }
+            return self.calls.update(handle) { $0.answer += bytes }
+        case .failed(let error): self.calls.update(handle) { $0.error = error }
         case .forward(let leader):
             if self.options.sabotage == .lostForwards { return }
-            if !call.isForwarded, let target = self.place(of: leader) {
-                let distance = self.network.links[Network.link(node.place, target)].distance
-                self.calls.update(place) {
+            if !call.isForwarded, let target = self.nodeIndex(of: leader) {
+                let distance = self.network.links[Network.link(node.index, target)].distance
+                self.calls.update(handle) {
                     $0.isForwarded = true
                     $0.forwardDistance = distance
                     $0.node = target
@@ -220,22 +220,22 @@ extension World {
                     $0.state = .sent
                 }
                 return self.queue.push(
-                    .request(place, serial: serial),
+                    .request(handle, serial: serial),
                     at: self.now + distance + self.clientLatency()
                 )
             }
-            self.calls.update(place) { $0.error = .noLeader }
+            self.calls.update(handle) { $0.error = .noLeader }
         }
-        self.calls.update(place) { $0.state = .answered }
+        self.calls.update(handle) { $0.state = .answered }
         guard self.clientCuts[call.node] == 0 else { return }
         let latency = call.forwardDistance + self.clientLatency()
-        self.queue.push(.answer(place, serial: serial), at: self.now + latency)
+        self.queue.push(.answer(handle, serial: serial), at: self.now + latency)
     }
 
     /// An answer arrives at the client.
-    func answer(_ place: Int32, _ serial: UInt32) {
-        if self.resend(place, serial) { return }
-        guard let call = self.calls.remove(place, serial) else { return }
+    func answer(_ handle: Int32, _ serial: UInt32) {
+        if self.resend(handle, serial) { return }
+        guard let call = self.calls.remove(handle, serial) else { return }
         self.digest.mix(UInt64(CRC32C.update(0, call.answer)) << 32 | UInt64(call.answer.count))
         guard !call.isAbandoned else { return }
         if let error = call.error {
@@ -251,29 +251,29 @@ extension World {
     }
 
     /// Sends a request that was never proposed to the next member as the same operation, as etcd's Go client does.
-    private func resend(_ place: Int32, _ serial: UInt32) -> Bool {
-        guard let call = self.calls[place, serial], !call.isAbandoned, case .client = call.asker,
+    private func resend(_ handle: Int32, _ serial: UInt32) -> Bool {
+        guard let call = self.calls[handle, serial], !call.isAbandoned, case .client = call.asker,
             call.error == .redirected || call.error == .notProposed
         else { return false }
-        let running = self.nodes.filter { $0.isUp && self.clientCuts[$0.place] == 0 }
-        guard let next = running.first(where: { $0.place > call.node }) ?? running.first else {
+        let running = self.nodes.filter { $0.isUp && self.clientCuts[$0.index] == 0 }
+        guard let next = running.first(where: { $0.index > call.node }) ?? running.first else {
             return false
         }
-        self.calls.update(place) {
-            ($0.node, $0.life, $0.state) = (next.place, next.life, .sent)
+        self.calls.update(handle) {
+            ($0.node, $0.life, $0.state) = (next.index, next.life, .sent)
             ($0.error, $0.isForwarded, $0.forwardDistance) = (nil, false, 0)
         }
         let backoff: Int64 = 25_000_000
         self.queue.push(
-            .request(place, serial: serial),
+            .request(handle, serial: serial),
             at: self.now + backoff + self.clientLatency()
         )
         return true
     }
 
     /// A connection broke, or was refused.
-    func refused(_ place: Int32, _ serial: UInt32) {
-        guard let call = self.calls.remove(place, serial), !call.isAbandoned else { return }
+    func refused(_ handle: Int32, _ serial: UInt32) {
+        guard let call = self.calls.remove(handle, serial), !call.isAbandoned else { return }
         // The process did not run when the request left either: nothing can have taken it in.
         let mayHaveLeft =
             call.life != self.nodes[call.node].life || self.nodes[call.node].isUp
@@ -288,14 +288,14 @@ extension World {
         self.failed(call, ending)
     }
 
-    func timeout(_ place: Int32, _ serial: UInt32) {
-        guard let call = self.calls[place, serial], !call.isAbandoned else { return }
-        self.calls.update(place) { $0.isAbandoned = true }
+    func timeout(_ handle: Int32, _ serial: UInt32) {
+        guard let call = self.calls[handle, serial], !call.isAbandoned else { return }
+        self.calls.update(handle) { $0.isAbandoned = true }
         if self.clientCuts[call.node] == 0 {
-            self.queue.push(.cancel(place, serial: serial), at: self.now + self.clientLatency())
+            self.queue.push(.cancel(handle, serial: serial), at: self.now + self.clientLatency())
         } else {
             // Nobody will ever take it out of the table.
-            self.queue.push(.cancel(place, serial: serial), at: self.now + 10_000_000_000)
+            self.queue.push(.cancel(handle, serial: serial), at: self.now + 10_000_000_000)
         }
         self.failed(
             call,
@@ -309,17 +309,17 @@ extension World {
     }
 
     /// The member hears that a client gave up.
-    func cancel(_ place: Int32, _ serial: UInt32, _ event: Event) {
-        guard let call = self.calls[place, serial] else { return }
+    func cancel(_ handle: Int32, _ serial: UInt32, _ event: Event) {
+        guard let call = self.calls[handle, serial] else { return }
         let node = self.nodes[call.node]
         if node.isPaused {
             node.held.append(event)
             return
         }
         if case .open(let life) = call.state, life == node.life, let core = node.core {
-            core.cancel(CallTable.token(place, serial))
+            core.cancel(CallTable.token(handle, serial))
         }
-        _ = self.calls.remove(place, serial)
+        _ = self.calls.remove(handle, serial)
     }
 
     // Outcomes.

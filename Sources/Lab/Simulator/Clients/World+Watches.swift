@@ -83,19 +83,19 @@ extension World {
         }
         let time = max(self.now + self.clientLatency(), self.streams[stream].lastRequest)
         self.streams[stream].lastRequest = time
-        let place = self.streams.take(WatchTable.Message(stream: stream, content: content))
-        self.queue.push(.watching(place), at: time)
+        let nodeIndex = self.streams.take(WatchTable.Message(stream: stream, content: content))
+        self.queue.push(.watching(nodeIndex), at: time)
     }
 
     /// What a client sends on the stream of a watch arrives at its member.
-    func watching(_ place: Int32, _ event: Event) {
-        guard let stream = self.streams.stream(of: place) else { return }
+    func watching(_ handle: Int32, _ event: Event) {
+        guard let stream = self.streams.stream(of: handle) else { return }
         let node = self.nodes[self.streams[stream].node]
         if node.isPaused {
             node.held.append(event)
             return
         }
-        guard let message = self.streams.remove(place) else { return }
+        guard let message = self.streams.remove(handle) else { return }
         guard node.isUp, let core = node.core else {
             return self.end(stream, because: "connection refused")
         }
@@ -159,15 +159,15 @@ extension World {
 
     /// The watches at a process that ended break.
     func breakWatches(of node: Node) {
-        for stream in self.streams.open where self.streams[stream].node == node.place {
+        for stream in self.streams.open where self.streams[stream].node == node.index {
             self.end(stream, because: "connection reset")
         }
     }
 
     /// A connection that lost something is reset as soon as its ends can be reached.
-    func resetTornWatches(of place: Int) {
+    func resetTornWatches(of nodeIndex: Int) {
         for stream in self.streams.open
-        where self.streams[stream].node == place && self.streams[stream].isTorn {
+        where self.streams[stream].node == nodeIndex && self.streams[stream].isTorn {
             if self.streams[stream].isRead {
                 self.deliver(stream, .lost("connection reset"), after: self.clientLatency())
             }
@@ -190,8 +190,8 @@ extension World {
         let isSlow = self.phase == .faults && last < self.now + 2_000_000_000
         let time = max(self.now + latency, last + (isSlow ? self.options.readTime : 0))
         self.streams[stream].lastResponse = time
-        let place = self.streams.take(WatchTable.Message(stream: stream, content: content))
-        self.queue.push(.watched(place), at: time)
+        let nodeIndex = self.streams.take(WatchTable.Message(stream: stream, content: content))
+        self.queue.push(.watched(nodeIndex), at: time)
     }
 
     func tellWatchers(_ node: Node, _ core: ReplicaCore<MemoryBackend>) {
@@ -218,8 +218,8 @@ extension World {
     }
 
     /// A message of a watch arrives at its client.
-    func watched(_ place: Int32) {
-        guard let message = self.streams.remove(place) else { return }
+    func watched(_ handle: Int32) {
+        guard let message = self.streams.remove(handle) else { return }
         let stream = message.stream
         guard self.streams[stream].isRead else { return }
         switch message.content {

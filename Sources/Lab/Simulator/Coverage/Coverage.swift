@@ -47,14 +47,14 @@ package struct Coverage: Hashable, Sendable {
         }
     }
 
-    /// All places of the table, in the order in which they are counted.
+    /// All cells of the table, in the order in which they are counted.
     package static let cells: [Cell] = Disruption.allCases.flatMap { disruption in
         Role.allCases.flatMap { role in
             Phase.allCases.map { Cell(disruption: disruption, role: role, phase: $0) }
         }
     }
 
-    private static let places = Dictionary(
+    private static let cellIndices = Dictionary(
         uniqueKeysWithValues: Self.cells.enumerated().map { ($1, $0) }
     )
 
@@ -62,7 +62,7 @@ package struct Coverage: Hashable, Sendable {
 
     package init() {}
 
-    package subscript(cell: Cell) -> UInt64 { Self.places[cell].map { self.counts[$0] } ?? 0 }
+    package subscript(cell: Cell) -> UInt64 { Self.cellIndices[cell].map { self.counts[$0] } ?? 0 }
 
     /// Who is struck by what, at one moment.
     struct Sighting {
@@ -74,14 +74,14 @@ package struct Coverage: Hashable, Sendable {
     /// Counts a disruption in every phase that its victim is in; in none it is steady.
     mutating func add(_ sighting: Sighting) {
         let cell = Cell(disruption: sighting.disruption, role: sighting.role, phase: .steady)
-        guard let first = Self.places[cell] else { return }
-        for place in Phase.allCases.indices where sighting.phases.contains(place) {
-            self.counts[first + place] += 1
+        guard let first = Self.cellIndices[cell] else { return }
+        for cellIndex in Phase.allCases.indices where sighting.phases.contains(cellIndex) {
+            self.counts[first + cellIndex] += 1
         }
     }
 
     package mutating func add(_ other: Self) {
-        for place in self.counts.indices { self.counts[place] += other.counts[place] }
+        for cellIndex in self.counts.indices { self.counts[cellIndex] += other.counts[cellIndex] }
     }
 }
 
@@ -96,9 +96,9 @@ struct PhaseSet {
         self.contains(Coverage.Phase.allCases.firstIndex(of: phase) ?? 0)
     }
 
-    /// Whether a phase is among them, named by its place; `steady` if nothing else is.
-    func contains(_ place: Int) -> Bool {
-        (self.bits == 0 ? 1 : self.bits) & 1 << UInt8(place) != 0
+    /// Whether a phase is among them, named by its index; `steady` if nothing else is.
+    func contains(_ cellIndex: Int) -> Bool {
+        (self.bits == 0 ? 1 : self.bits) & 1 << UInt8(cellIndex) != 0
     }
 }
 
@@ -106,8 +106,8 @@ struct PhaseSet {
 extension Coverage {
     /// The word; `-` when nothing struck anybody.
     package var word: String {
-        let parts = self.counts.indices.filter { self.counts[$0] > 0 }.map { place in
-            "\(place):\(self.counts[place])"
+        let parts = self.counts.indices.filter { self.counts[$0] > 0 }.map { cellIndex in
+            "\(cellIndex):\(self.counts[cellIndex])"
         }
         return parts.isEmpty ? "-" : parts.joined(separator: ",")
     }
@@ -117,10 +117,11 @@ extension Coverage {
         guard word != "-" else { return }
         for part in word.split(separator: ",") {
             let numbers = part.split(separator: ":")
-            guard numbers.count == 2, let place = Int(numbers[0]), let count = UInt64(numbers[1]),
-                self.counts.indices.contains(place)
+            guard numbers.count == 2, let cellIndex = Int(numbers[0]),
+                let count = UInt64(numbers[1]),
+                self.counts.indices.contains(cellIndex)
             else { return nil }
-            self.counts[place] = count
+            self.counts[cellIndex] = count
         }
     }
 }

@@ -35,13 +35,15 @@ extension World {
     }
 
     private func sighting(of kind: FaultKind, _ id: UInt64) -> Coverage.Sighting? {
-        guard let place = self.place(of: id) else { return nil }
-        return self.sighting(of: .change(kind), self.nodes[place])
+        guard let nodeIndex = self.nodeIndex(of: id) else { return nil }
+        return self.sighting(of: .change(kind), self.nodes[nodeIndex])
     }
 
     /// Counts that a fault strikes these nodes, each once.
-    func count(_ kind: FaultKind, _ places: [Int]) {
-        for node in self.nodes where places.contains(node.place) { self.count(.fault(kind), node) }
+    func count(_ kind: FaultKind, _ nodeIndices: [Int]) {
+        for node in self.nodes where nodeIndices.contains(node.index) {
+            self.count(.fault(kind), node)
+        }
     }
 
     static func role(of core: ReplicaCore<MemoryBackend>) -> Coverage.Role {
@@ -56,7 +58,7 @@ extension World {
     func phases(of node: Node, _ core: ReplicaCore<MemoryBackend>) -> PhaseSet {
         var phases = PhaseSet()
         if self.isElecting { phases.insert(.electing) }
-        if self.network.databases[node.place] > 0 || core.isInstallingSnapshot {
+        if self.network.databases[node.index] > 0 || core.isInstallingSnapshot {
             phases.insert(.snapshotting)
         }
         if core.keyspace.isCompacting || core.durableIndex < node.compactedIndex {

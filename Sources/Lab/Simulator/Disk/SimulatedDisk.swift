@@ -102,7 +102,7 @@ package struct SimulatedDisk: Disk {
         self.names.last { $0.file == file }?.id
     }
 
-    /// The place of a file, which is created when it is missing.
+    /// The position of a file, which is created when it is missing.
     private mutating func made(_ file: StoredFile) -> Int {
         if let id = self.id(of: file) { return id }
         self.files.append(SimulatedFile())

@@ -104,7 +104,9 @@ struct SimulatedFile {
             let end = min(start + 512, size)
             let isLost = given.contains { $0.overlaps(start..<end) }
             let source = !isLost && random.chance(0.5) ? seen : durable
-            for place in start..<min(end, max(start, source.count)) { bytes[place] = source[place] }
+            for nodeIndex in start..<min(end, max(start, source.count)) {
+                bytes[nodeIndex] = source[nodeIndex]
+            }
         }
         return bytes
     }
@@ -141,7 +143,7 @@ struct SimulatedFile {
         if bytes.count < patch.end { Self.resize(&bytes, patch.end) }
         let end = patch.offset + patch.bytes.count
         bytes.replaceSubrange(patch.offset..<end, with: patch.bytes)
-        for place in end..<patch.end { bytes[place] = 0 }
+        for nodeIndex in end..<patch.end { bytes[nodeIndex] = 0 }
     }
 
     private static func resize(_ bytes: inout [UInt8], _ count: Int) {

@@ -65,7 +65,8 @@ extension World {
         }
         let voters = core.cluster.voters
         let others = voters.count { voter in
-            voter.id != node.id && self.place(of: voter.id).map { self.nodes[$0].isAwake } ?? false
+            voter.id != node.id
+                && self.nodeIndex(of: voter.id).map { self.nodes[$0].isAwake } ?? false
         }
         guard others > voters.count / 2 else { return }
         node.leaderState.isolationTime = .max
@@ -81,8 +82,8 @@ extension World {
         )
         // Who learns that the leader is gone does not wait for the end of its lease.
         guard isCutOff, self.random.chance(0.5) else { return }
-        for other in self.nodes where other.place != node.place {
-            self.close(node.place, other.place)
+        for other in self.nodes where other.index != node.index {
+            self.close(node.index, other.index)
         }
     }
 }

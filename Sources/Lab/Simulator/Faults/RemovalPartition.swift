@@ -27,12 +27,15 @@ extension World {
         self.removalPartition = nil
         let voters = core.cluster.voters.map(\.id)
         let staying = voters.filter {
-            !removalPartition.leaving.contains($0) && $0 != node.id && self.place(of: $0) != leader
+            !removalPartition.leaving.contains($0) && $0 != node.id
+                && self.nodeIndex(of: $0) != leader
         }
         // A follower that was just restored may know of no voters yet.
-        let kept = staying.prefix(max(0, voters.count - 2) / 2).compactMap { self.place(of: $0) }
+        let kept = staying.prefix(max(0, voters.count - 2) / 2).compactMap {
+            self.nodeIndex(of: $0)
+        }
         let near = [leader] + kept
-        let far = self.nodes.map(\.place).filter { !near.contains($0) }
+        let far = self.nodes.map(\.index).filter { !near.contains($0) }
         let groups = [near, far].map { side in side.map { Target.member("n\($0 + 1)") } }
         let duration = 2_000_000_000 + self.random.upTo(4_000_000_000)
         self.improvise(.split(groups), for: duration)

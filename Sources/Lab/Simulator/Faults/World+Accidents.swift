@@ -80,13 +80,13 @@ extension World {
             node.disk = copy.disk
             node.rows = copy.rows
             node.hasLostData = false
-            self.voteCheck.forget(node.place)
+            self.voteCheck.forget(node.index)
         }
         node.learnt = nil
         if let sighting = accident.sighting { self.coverage.add(sighting) }
         self.trace.note(
             accident.kind == .lostDisk ? "data lost" : "data replaced by an older copy",
-            Int32(node.place),
+            Int32(node.index),
             at: self.now
         )
     }
@@ -95,7 +95,7 @@ extension World {
 
     /// Whether a majority always has somebody who remembers what a node forgets, and what others forgot.
     private func mayForget(_ node: Node, _ copy: DataCopy) -> Bool {
-        let forgotten = self.logCheck.promised(node.place)
+        let forgotten = self.logCheck.promised(node.index)
         // Whoever was removed without knowing it may ask for votes as well.
         let others = self.nodes.filter { $0 !== node && ($0.isUp || $0.state == .down) }
         let configurations = others.compactMap(\.configuration) + [copy.configuration]
@@ -103,7 +103,7 @@ extension World {
             let voters = configuration.allVoters
             let present = others.filter { voters.contains($0.id) }
             return (self.forgotten + [forgotten]).allSatisfy { reach in
-                let lacking = present.count { self.logCheck.reach($0.place) < reach }
+                let lacking = present.count { self.logCheck.reach($0.index) < reach }
                 return lacking + 1 <= voters.count / 2
             }
         }
@@ -115,7 +115,7 @@ extension World {
 
     /// Notes that a member has all again that it forgot.
     func noteRecovery(_ node: Node) {
-        guard let forgotten = node.forgotten, self.logCheck.reach(node.place) >= forgotten else {
+        guard let forgotten = node.forgotten, self.logCheck.reach(node.index) >= forgotten else {
             return
         }
         node.forgotten = nil
@@ -128,13 +128,13 @@ extension World {
     /// The operator starts such a member only beside one that knows that it has started before.
     func awaitsWitness(_ node: Node) -> Bool {
         guard node.hasLostData, self.options.sabotage != .carelessOperator else { return false }
-        self.plan(.start(Int32(node.place), life: node.life), within: 1_000_000_000)
+        self.plan(.start(Int32(node.index), life: node.life), within: 1_000_000_000)
         return true
     }
 
     func isKnownAsStarted(_ node: Node) -> Bool {
         self.nodes.contains { other in
-            other !== node && other.isAwake && self.network.isWhole(other.place, node.place)
+            other !== node && other.isAwake && self.network.isWhole(other.index, node.index)
                 && other.core?.cluster.member(node.id)?.isStarted == true
         }
     }

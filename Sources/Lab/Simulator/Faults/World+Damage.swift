@@ -38,7 +38,7 @@ extension World {
         self.count(.unscheduledFault(misdirects ? .misdirectedWrite : .bitRot), node)
         self.trace.note(
             "file corrupted at offset $1",
-            Int32(node.place),
+            Int32(node.index),
             UInt64(offset),
             at: self.now
         )

@@ -85,12 +85,12 @@ extension World {
             self.network.links[link].latency -= delay.latency
             self.network.links[link].jitter -= delay.jitter
         }
-        for place in effect.resumes { self.resume(place, self.nodes[place].life) }
-        for place in effect.restarts {
+        for nodeIndex in effect.resumes { self.resume(nodeIndex, self.nodes[nodeIndex].life) }
+        for nodeIndex in effect.restarts {
             // One that is still ending starts again by itself.
-            self.nodes[place].staysDown = false
-            guard self.nodes[place].state == .down else { continue }
-            self.start(place, self.nodes[place].life)
+            self.nodes[nodeIndex].staysDown = false
+            guard self.nodes[nodeIndex].state == .down else { continue }
+            self.start(nodeIndex, self.nodes[nodeIndex].life)
         }
     }
 
@@ -98,12 +98,12 @@ extension World {
 
     /// The member that leads in the newest term and could be reached.
     var leader: Int? {
-        var best: (place: Int, term: UInt64)?
+        var best: (index: Int, term: UInt64)?
         for node in self.nodes where node.isUp {
             guard let core = node.core, core.isLeader else { continue }
-            if core.term > best?.term ?? 0 { best = (node.place, core.term) }
+            if core.term > best?.term ?? 0 { best = (node.index, core.term) }
         }
-        return best?.place
+        return best?.index
     }
 
     /// Whom a fault hits now; nil when there is nobody left to hit.
@@ -128,12 +128,12 @@ extension World {
         return members.isEmpty ? nil : members[self.random.below(members.count)].name
     }
 
-    func shuffled(_ places: [Int]) -> [Int] {
-        var places = places
-        for index in places.indices.dropLast() {
-            places.swapAt(index, index + self.random.below(places.count - index))
+    func shuffled(_ nodeIndices: [Int]) -> [Int] {
+        var nodeIndices = nodeIndices
+        for index in nodeIndices.indices.dropLast() {
+            nodeIndices.swapAt(index, index + self.random.below(nodeIndices.count - index))
         }
-        return places
+        return nodeIndices
     }
 
     // What.
@@ -163,19 +163,19 @@ extension World {
             self.count(.fault(disruption), node)
             switch kind {
             case .signal:
-                effect.restarts.append(node.place)
+                effect.restarts.append(node.index)
                 node.staysDown = true
                 self.recordSignal(to: node)
                 self.kill(node, cutsPower: false, restarts: false)
             case .stop:
-                effect.restarts.append(node.place)
+                effect.restarts.append(node.index)
                 node.staysDown = true
                 self.end(node)
             case .freeze:
-                effect.resumes.append(node.place)
+                effect.resumes.append(node.index)
                 self.pause(node, for: nil)
             case .restart:
-                effect.struck.append(node.place)
+                effect.struck.append(node.index)
                 self.recordSignal(to: node)
                 self.kill(node, cutsPower: false)
             }
@@ -188,9 +188,10 @@ extension World {
     private func disturb(_ links: [Faults.Link], _ kind: LinkEffect) -> FaultEffect {
         var effect = FaultEffect()
         for link in kind == .reset ? links.pairs : links {
-            guard let from = self.place(link.source), let to = self.place(link.target) else {
+            guard let from = self.nodeIndex(link.source), let to = self.nodeIndex(link.target)
+            else {
                 // Between a member and its clients there is only the whole or nothing.
-                let member = self.place(link.source) ?? self.place(link.target)
+                let member = self.nodeIndex(link.source) ?? self.nodeIndex(link.target)
                 if kind.blocks, let member { effect.clientCuts.append(member) }
                 continue
             }
@@ -221,7 +222,7 @@ extension World {
         }
     }
 
-    private func place(_ end: LinkEnd) -> Int? {
+    private func nodeIndex(_ end: LinkEnd) -> Int? {
         guard case .member(let name) = end else { return nil }
         return self.nodes.firstIndex { $0.name == name }
     }
@@ -230,7 +231,8 @@ extension World {
     /// a reset only those that have a connection.
     private func struck(by fault: Fault, _ links: [Faults.Link]) -> [Int] {
         let pairs = links.compactMap { link -> [Int]? in
-            guard let from = self.place(link.source), let to = self.place(link.target) else {
+            guard let from = self.nodeIndex(link.source), let to = self.nodeIndex(link.target)
+            else {
                 return nil
             }
             return fault.isInstant && !self.network[from, to].isOpen ? nil : [from, to]

@@ -54,17 +54,17 @@ extension World {
         for node in self.survivors {
             guard self.random.chance(crashChance) else { continue }
             self.kill(node, cutsPower: self.random.chance(0.5), restarts: false)
-            self.start(node.place, node.life)
+            self.start(node.index, node.life)
         }
-        var places = self.shuffled(self.survivors.map(\.place))
-        if let leader, let position = places.firstIndex(of: leader), self.random.chance(0.8) {
-            places.swapAt(0, position)
+        var nodeIndices = self.shuffled(self.survivors.map(\.index))
+        if let leader, let position = nodeIndices.firstIndex(of: leader), self.random.chance(0.8) {
+            nodeIndices.swapAt(0, position)
         }
-        for place in places {
-            guard self.isMajority(self.survivors.filter { $0.place != place }) else { continue }
-            self.kill(self.nodes[place], cutsPower: true, restarts: false)
-            self.trace.note("stays down", Int32(place), at: self.now)
-            self.abandoned.append(place)
+        for nodeIndex in nodeIndices {
+            guard self.isMajority(self.survivors.filter { $0.index != nodeIndex }) else { continue }
+            self.kill(self.nodes[nodeIndex], cutsPower: true, restarts: false)
+            self.trace.note("stays down", Int32(nodeIndex), at: self.now)
+            self.abandoned.append(nodeIndex)
         }
         self.isMinorityLost = !self.abandoned.isEmpty
     }

@@ -11,12 +11,12 @@ import Storage
 /// long before the next change arrives.
 extension World {
     /// Stalls a follower's WAL, so that the next changes gather in one batch, and has that batch torn.
-    func planTornReconfiguration(sparing place: Int) {
+    func planTornReconfiguration(sparing nodeIndex: Int) {
         guard self.options.tearsReconfigurations, self.phase == .faults,
             self.nodes.allSatisfy({ $0.tearTime == .max })
         else { return }
         let followers = self.nodes.filter { node in
-            node.place != place && node.isAwake && node.core?.role == .follower
+            node.index != nodeIndex && node.isAwake && node.core?.role == .follower
         }
         guard !followers.isEmpty, self.random.chance(0.5) else { return }
         let node = self.random.pick(followers)
@@ -47,13 +47,13 @@ extension World {
         for step in steps {
             guard self.perform(step, node) else { return }
         }
-        self.trace.note("lost the last sector of a WAL batch", Int32(node.place), at: self.now)
+        self.trace.note("lost the last sector of a WAL batch", Int32(node.index), at: self.now)
         self.count(.unscheduledFault(.power), node)
         if self.options.tearsReconfigurations {
             // A leader would repeat the commit index before the member campaigns.
             self.improvise(.isolate(.member(node.name)), for: 3_000_000_000)
         }
         self.kill(node, cutsPower: true, restarts: false)
-        self.plan(.start(Int32(node.place), life: node.life), within: 100_000_000)
+        self.plan(.start(Int32(node.index), life: node.life), within: 100_000_000)
     }
 }

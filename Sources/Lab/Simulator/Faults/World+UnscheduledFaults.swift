@@ -21,12 +21,12 @@ extension World {
 
     /// Injects an unscheduled fault into one of the running nodes.
     func strikeAnybody(_ kind: UnscheduledFaultKind) {
-        let places = self.nodes.filter { $0.state == .up }.map(\.place)
-        guard !places.isEmpty else { return }
+        let nodeIndices = self.nodes.filter { $0.state == .up }.map(\.index)
+        guard !nodeIndices.isEmpty else { return }
         if kind == .stalledDisk, let leader = self.leader, self.random.chance(0.7) {
             return self.strike(self.nodes[leader], kind)
         }
-        self.strike(self.nodes[places[self.random.below(places.count)]], kind)
+        self.strike(self.nodes[nodeIndices[self.random.below(nodeIndices.count)]], kind)
     }
 
     /// Injects an unscheduled fault into a running node; one with a delayed effect is counted when it acts.
@@ -91,14 +91,14 @@ extension World {
 
     private func troubleLink(_ node: Node, _ kind: UnscheduledFaultKind) {
         let other = self.random.below(self.nodes.count)
-        guard other != node.place else { return }
-        if kind == .cut || self.network[node.place, other].isOpen {
+        guard other != node.index else { return }
+        if kind == .cut || self.network[node.index, other].isOpen {
             self.count(.unscheduledFault(kind), node)
         }
-        if kind == .reset { return self.close(node.place, other) }
+        if kind == .reset { return self.close(node.index, other) }
         // Who waits for what the leader says goes on asking; there are many other links.
         let from = self.random.chance(0.5) ? self.leader ?? other : other
-        let link = Network.link(from == node.place ? other : from, node.place)
+        let link = Network.link(from == node.index ? other : from, node.index)
         self.network.links[link].cloggedUntil = self.now + self.random.upTo(3_000_000_000)
     }
 }

@@ -67,7 +67,7 @@ private struct SimulatedLab {
             self.plan(.poll(node), at: self.random.upTo(LeaderTracker.pollInterval))
             self.plan(.askRole(node), at: 1)
             guard hasCanary else { continue }
-            let start = 200_000_000 + 2 * spacing * Int64(node.place)
+            let start = 200_000_000 + 2 * spacing * Int64(node.index)
             self.plan(.canary(node, isWrite: true), at: start)
             self.plan(.canary(node, isWrite: false), at: start + spacing)
         }
@@ -118,7 +118,7 @@ private struct SimulatedLab {
             let end = now + 1 + self.random.upTo(self.world.options.faultPhase / 3)
             if isFull { node.fullUntil = end } else { node.stalledUntil = end }
             let record = FaultRecord(
-                id: self.world.schedule.count + 1 + node.place,
+                id: self.world.schedule.count + 1 + node.index,
                 fault: fault,
                 resolved: [node.name],
                 requestedStart: now,
@@ -148,13 +148,13 @@ private struct SimulatedLab {
     private mutating func answer(of node: Node) -> LeaderTracker.Answer {
         guard let core = node.core else { return .down }
         let now = self.world.now
-        if self.starts[node.place].life != node.life {
-            self.starts[node.place] = (node.life, now + self.random.upTo(Self.startTimeMax))
+        if self.starts[node.index].life != node.life {
+            self.starts[node.index] = (node.life, now + self.random.upTo(Self.startTimeMax))
         }
         guard !node.isPaused, !node.isEnding else { return .silent }
-        if let readyAt = self.starts[node.place].readyAt {
+        if let readyAt = self.starts[node.index].readyAt {
             guard now >= readyAt else { return .silent }
-            self.starts[node.place].readyAt = nil
+            self.starts[node.index].readyAt = nil
             self.world.record(node, .ready)
         }
         return .status(leader: core.leader == 0 ? nil : "n\(core.leader)", term: core.term)

@@ -18,7 +18,7 @@ struct RolePolls {
     private let commandTimeMax: Int64
     private let failsOnFollowers: Bool
     private var tracker = RoleTracker()
-    /// The life of each node at its last poll, by its place.
+    /// The life of each node at its last poll, by its index.
     private var lives: [Int: UInt32] = [:]
     private var events: [LabEvent] = []
 
@@ -37,8 +37,8 @@ struct RolePolls {
     mutating func finish(_ poll: Poll) {
         let node = poll.node
         let before = self.tracker
-        if self.lives[node.place] != poll.life { self.tracker.take(.down, from: node.name) }
-        self.lives[node.place] = poll.life
+        if self.lives[node.index] != poll.life { self.tracker.take(.down, from: node.name) }
+        self.lives[node.index] = poll.life
         let hasEnded = node.core == nil || node.life != poll.life
         self.tracker.take(
             hasEnded ? .down : poll.answer,

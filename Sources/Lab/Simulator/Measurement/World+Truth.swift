@@ -15,8 +15,8 @@ struct Allegiance {
 extension World {
     func recordTruth(after event: Event) {
         switch event {
-        case .turn(let place, _):
-            let node = self.nodes[Int(place)]
+        case .turn(let nodeIndex, _):
+            let node = self.nodes[Int(nodeIndex)]
             guard let core = node.core else { return }
             self.truth?.record(revision: core.revision, of: node.name, at: self.now)
             guard node.allegiance.term != core.term || node.allegiance.leader != core.leader else {
@@ -38,7 +38,7 @@ extension World {
             self.canVote(node) && self.isMajority { self.canVote($0) && self.reaches(node, $0) }
         }
         for node in self.nodes {
-            let isRefusing = !node.isUp && self.clientCuts[node.place] == 0
+            let isRefusing = !node.isUp && self.clientCuts[node.index] == 0
             state.services[node.name] = isRefusing ? .refusing : .blocked
         }
         for node in self.nodes {
@@ -60,7 +60,7 @@ extension World {
             }
             state.canCommit =
                 unhindered.count * 2 > self.nodes.count && self.isHealthy(node)
-                && self.clientCuts[node.place] == 0
+                && self.clientCuts[node.index] == 0
             if state.canCommit { self.set(.serving, of: unhindered, in: &state) }
             state.isHealthy =
                 unhindered.count == self.nodes.count && self.clientCuts.allSatisfy { $0 == 0 }
@@ -70,7 +70,7 @@ extension World {
 
     /// A member that is cut off from its clients stays blocked.
     private func set(_ service: Truth.Service, of nodes: [Node], in state: inout Truth.State) {
-        for node in nodes where self.clientCuts[node.place] == 0 {
+        for node in nodes where self.clientCuts[node.index] == 0 {
             state.services[node.name] = service
         }
     }
@@ -88,7 +88,7 @@ extension World {
     }
 
     private func reaches(_ one: Node, _ other: Node) -> Bool {
-        one === other || self.network.isWhole(one.place, other.place)
+        one === other || self.network.isWhole(one.index, other.index)
     }
 
     /// A vote counts until the winner's first message arrives, so a term has a leader from its election on.

@@ -91,24 +91,24 @@ struct Network {
         self.links[Self.link(one, other)].cuts == 0 && self.links[Self.link(other, one)].cuts == 0
     }
 
-    /// Keeps a message that is under way; returns its place.
+    /// Keeps a message that is under way; returns its handle.
     mutating func take(_ flight: Flight) -> Int32 {
         if flight.database != nil { self.countDatabase(flight, 1) }
-        if let place = self.free.popLast() {
-            self.flights[Int(place)] = flight
-            return place
+        if let handle = self.free.popLast() {
+            self.flights[Int(handle)] = flight
+            return handle
         }
         self.flights.append(flight)
         return Int32(self.flights.count - 1)
     }
 
-    func flight(_ place: Int32) -> Flight? { self.flights[Int(place)] }
+    func flight(_ handle: Int32) -> Flight? { self.flights[Int(handle)] }
 
-    mutating func remove(_ place: Int32) -> Flight? {
+    mutating func remove(_ handle: Int32) -> Flight? {
         var flight: Flight?
-        swap(&flight, &self.flights[Int(place)])
+        swap(&flight, &self.flights[Int(handle)])
         if let flight {
-            self.free.append(place)
+            self.free.append(handle)
             if flight.database != nil { self.countDatabase(flight, -1) }
         }
         return flight

@@ -20,9 +20,9 @@ package final class Node {
         case retired
     }
 
-    let place: Int
+    let index: Int
     /// What faults and reports call it.
-    var name: String { "n\(self.place + 1)" }
+    var name: String { "n\(self.index + 1)" }
     /// Its options but for the seed and the first request's id, which are new at every start.
     let options: ReplicaOptions
     /// What its log begins with; nil for a member that joins.
@@ -113,7 +113,7 @@ package final class Node {
     var toldUnreachable: [Int] = []
 
     init(
-        place: Int,
+        index: Int,
         options: ReplicaOptions,
         founding: NewCluster?,
         firstMembers: [ClusterMember],
@@ -121,7 +121,7 @@ package final class Node {
         release: Release = .newer
     ) {
         self.release = release
-        self.place = place
+        self.index = index
         self.options = options
         self.founding = founding
         self.firstMembers = firstMembers
@@ -132,7 +132,7 @@ package final class Node {
     /// A machine outside of any world.
     package convenience init(options: ReplicaOptions, founding: NewCluster?, segmentBytes: Int) {
         self.init(
-            place: 0,
+            index: 0,
             options: options,
             founding: founding,
             firstMembers: [],
@@ -178,7 +178,7 @@ package final class Node {
         isKnownAsStarted: Bool = false,
         options: () -> ReplicaOptions
     ) throws {
-        precondition(self.core == nil, "node \(self.place) runs already")
+        precondition(self.core == nil, "node \(self.index) runs already")
         let log = try self.openLog(goesOnAlone: goesOnAlone)
         // `ternd` asks its peers in the same cases.
         if isKnownAsStarted, log.isBlank || log.lastFounding != nil { throw StartFailure.lostData }

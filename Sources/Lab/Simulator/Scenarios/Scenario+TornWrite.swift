@@ -25,9 +25,9 @@ extension Scenario {
         let world = stage.world
         stage.run(for: 8 * Stage.second)
         let leader = world.nodes[stage.waitForLeader()]
-        let torn = world.nodes[(leader.place + 1) % 3]
-        let outdated = world.nodes[(leader.place + 2) % 3]
-        stage.partition(outdated, from: [leader.place, 3, 4])
+        let torn = world.nodes[(leader.index + 1) % 3]
+        let outdated = world.nodes[(leader.index + 2) % 3]
+        stage.partition(outdated, from: [leader.index, 3, 4])
 
         stage.requestVoter(4, at: leader)
         stage.wait(for: "a fourth voter") { leader.configuration?.allVoters.count == 4 }
@@ -49,7 +49,7 @@ extension Scenario {
         world.kill(torn, cutsPower: false)
 
         torn.fullUntil = 0
-        stage.partition(torn, from: [leader.place, 3, 4])
+        stage.partition(torn, from: [leader.index, 3, 4])
         stage.join(5)
         stage.start(torn)
         for client in 0..<3 { stage.setHabit(client, .writing) }

@@ -110,14 +110,14 @@ final class Stage {
     /// Starts a node now, without the random crash that may follow a start.
     func start(_ node: Node) {
         while node.state == .down, self.world.violation == nil {
-            self.world.start(node.place, node.life)
+            self.world.start(node.index, node.life)
         }
         node.fuse = .max
     }
 
     /// Cuts the links between a node and others, which may join later.
     func partition(_ node: Node, from others: [Int]) {
-        let links = others.flatMap { [(from: node.place, to: $0), (from: $0, to: node.place)] }
+        let links = others.flatMap { [(from: node.index, to: $0), (from: $0, to: node.index)] }
         for (from, to) in links { self.world.cut(from, to) }
         self.cuts += links
     }

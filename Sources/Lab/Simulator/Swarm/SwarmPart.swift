@@ -98,9 +98,9 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 extension SwarmOptions {
     package func contains(_ part: SwarmPart) -> Bool {
         switch part {
-        case .unscheduledFault(let kind): self.unscheduledFaults[Self.place(kind)] > 0
+        case .unscheduledFault(let kind): self.unscheduledFaults[Self.position(kind)] > 0
         case .fault(let kind): self.nemesis?.choices.contains { $0.kind == kind } ?? false
-        case .adminOperation(let kind): self.adminOperations[Self.place(kind)] > 0
+        case .adminOperation(let kind): self.adminOperations[Self.position(kind)] > 0
         case .loss: self.loss > 0
         case .repetition: self.repetition > 0
         case .reordering: self.reordering > 0
@@ -118,11 +118,11 @@ extension SwarmOptions {
 
     package mutating func leaveOut(_ part: SwarmPart) {
         switch part {
-        case .unscheduledFault(let kind): self.unscheduledFaults[Self.place(kind)] = 0
+        case .unscheduledFault(let kind): self.unscheduledFaults[Self.position(kind)] = 0
         case .fault(let kind):
             self.nemesis?.choices.removeAll { $0.kind == kind }
             if self.nemesis?.choices.isEmpty ?? false { self.nemesis = nil }
-        case .adminOperation(let kind): self.adminOperations[Self.place(kind)] = 0
+        case .adminOperation(let kind): self.adminOperations[Self.position(kind)] = 0
         case .loss: self.loss = 0
         case .repetition: self.repetition = 0
         case .reordering: self.reordering = 0
@@ -138,7 +138,7 @@ extension SwarmOptions {
         }
     }
 
-    private static func place<Kind: CaseIterable & Equatable>(_ kind: Kind) -> Int {
+    private static func position<Kind: CaseIterable & Equatable>(_ kind: Kind) -> Int {
         Array(Kind.allCases).firstIndex(of: kind) ?? 0
     }
 }

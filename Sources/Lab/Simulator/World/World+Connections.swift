@@ -41,7 +41,7 @@ extension World {
         self.network[one, other].generation &+= 1
         for (node, peer) in [(left, right), (right, left)] {
             self.hearBroken(node, peer)
-            self.setKnown(node.place, peer.place, true)
+            self.setKnown(node.index, peer.index, true)
             node.core?.peerConnected(peer.id)
             node.core?.peerVersion(peer.id, peer.release.rawValue)
             self.foundIfComplete(node)
@@ -68,7 +68,7 @@ extension World {
         guard node.id == 1, let core = node.core, core.leader == 0, core.term <= 1 else { return }
         let others = core.members.filter { $0.id != 1 }
         let isComplete = others.allSatisfy { member in
-            self.place(of: member.id).map { self.network[0, $0].isOpen } ?? false
+            self.nodeIndex(of: member.id).map { self.network[0, $0].isOpen } ?? false
         }
         if isComplete { core.campaign() }
     }
@@ -77,10 +77,10 @@ extension World {
 
     /// A process that ends resets its connections; whoever is cut off from it hears nothing.
     func breakConnections(of node: Node) {
-        for peer in self.nodes where peer.place != node.place {
-            guard self.network[node.place, peer.place].isOpen else { continue }
-            self.setKnown(node.place, peer.place, false)
-            self.close(node.place, peer.place)
+        for peer in self.nodes where peer.index != node.index {
+            guard self.network[node.index, peer.index].isOpen else { continue }
+            self.setKnown(node.index, peer.index, false)
+            self.close(node.index, peer.index)
         }
     }
 
@@ -88,29 +88,31 @@ extension World {
     func close(_ one: Int, _ other: Int) {
         guard self.network[one, other].isOpen else { return }
         self.network[one, other].isOpen = false
-        for (place, peer) in [(one, other), (other, one)] {
-            let node = self.nodes[place]
-            guard node.isUp, self.isKnown(self.network[one, other], place, peer) else { continue }
-            let isHeard = self.network.links[Network.link(peer, place)].cuts == 0
+        for (nodeIndex, peer) in [(one, other), (other, one)] {
+            let node = self.nodes[nodeIndex]
+            guard node.isUp, self.isKnown(self.network[one, other], nodeIndex, peer) else {
+                continue
+            }
+            let isHeard = self.network.links[Network.link(peer, nodeIndex)].cuts == 0
             let time = isHeard ? self.options.latency : Self.silenceMax
-            self.plan(.broken(Int32(place), peer: Int32(peer), life: node.life), within: time)
+            self.plan(.broken(Int32(nodeIndex), peer: Int32(peer), life: node.life), within: time)
         }
         self.dropWaiting(one, other)
         self.dropWaiting(other, one)
         self.tryToConnect(one, other)
     }
 
-    func broken(_ place: Int, _ peer: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event) else { return }
-        guard !self.network[place, peer].isOpen else { return }
+    func broken(_ nodeIndex: Int, _ peer: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event) else { return }
+        guard !self.network[nodeIndex, peer].isOpen else { return }
         self.hearBroken(node, self.nodes[peer])
     }
 
     private func hearBroken(_ node: Node, _ peer: Node) {
-        guard self.isKnown(self.network[node.place, peer.place], node.place, peer.place) else {
+        guard self.isKnown(self.network[node.index, peer.index], node.index, peer.index) else {
             return
         }
-        self.setKnown(node.place, peer.place, false)
+        self.setKnown(node.index, peer.index, false)
         node.core?.peerDisconnected(peer.id)
         node.core?.peerVersion(peer.id, nil)
         node.core?.peerUnreachable(peer.id)
@@ -154,8 +156,8 @@ extension World {
         let link = Network.link(from, to)
         var waiting: [Int32] = []
         swap(&waiting, &self.network.links[link].waiting)
-        for (place, number) in waiting.enumerated() {
-            let time = self.now + self.options.latency + Int64(place) * 1_000
+        for (nodeIndex, number) in waiting.enumerated() {
+            let time = self.now + self.options.latency + Int64(nodeIndex) * 1_000
             self.network.links[link].lastArrival = max(
                 self.network.links[link].lastArrival,
                 time

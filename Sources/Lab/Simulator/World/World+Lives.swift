@@ -6,13 +6,13 @@ import Raft
 import ReplicaCore
 
 extension World {
-    func start(_ place: Int, _ life: UInt32) {
-        let node = self.nodes[place]
+    func start(_ nodeIndex: Int, _ life: UInt32) {
+        let node = self.nodes[nodeIndex]
         guard node.life == life, node.state == .down else { return }
         self.meetAccident(node)
         let isKnown = self.options.sabotage != .carelessOperator && self.isKnownAsStarted(node)
         guard isKnown || !self.awaitsWitness(node) else { return }
-        self.logCheck.forget(place)
+        self.logCheck.forget(nodeIndex)
         if self.phase == .faults, self.random.chance(0.1) {
             node.fuse = self.random.below(12)
             node.fuseCutsPower = self.random.chance(0.5)
@@ -30,18 +30,20 @@ extension World {
         }
         self.trace.note(
             "started in term $1, commit index $2",
-            Int32(place),
+            Int32(nodeIndex),
             core.term,
             core.commitIndex,
             at: self.now
         )
         if self.options.isMeasured { self.recordTruth() } else { self.record(node, .ready) }
-        if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
+        if let finding = self.logCheck.observe(nodeIndex, core) { self.fail(finding) }
         node.lastTick = self.now
         node.isTickPlanned = true
         let first = self.random.upTo(node.tickTime)
-        self.queue.push(.tick(Int32(place), life: node.life), at: self.now + first)
-        for other in self.nodes where other.place != place { self.tryToConnect(place, other.place) }
+        self.queue.push(.tick(Int32(nodeIndex), life: node.life), at: self.now + first)
+        for other in self.nodes where other.index != nodeIndex {
+            self.tryToConnect(nodeIndex, other.index)
+        }
         self.planTurn(node)
     }
 
@@ -58,7 +60,7 @@ extension World {
                 return self.fail(.start, "\(node.name) failed to start: \(sentence)")
             }
             // It counts as dead until the operator replaces it.
-            self.trace.note("refused to start", Int32(node.place), at: self.now)
+            self.trace.note("refused to start", Int32(node.index), at: self.now)
             node.state = .dead
         }
     }
@@ -70,7 +72,7 @@ extension World {
         self.trace.note(
             cutsPower
                 ? "lost power in term $1, applied index $2" : "exited in term $1, applied index $2",
-            Int32(node.place),
+            Int32(node.index),
             node.core?.term ?? 0,
             node.core?.appliedIndex ?? 0,
             at: self.now
@@ -86,7 +88,7 @@ extension World {
         }
         guard restarts, node.state == .down else { return }
         let time = self.now + 10_000_000 + self.random.upTo(self.options.downTime)
-        self.queue.push(.start(Int32(node.place), life: node.life), at: time)
+        self.queue.push(.start(Int32(node.index), life: node.life), at: time)
     }
 
     /// What waited for a process that stood still is lost with it, and whoever sent a database hears
@@ -105,7 +107,7 @@ extension World {
         // Nobody else can lack what it acknowledged, or have what the cluster has not.
         if case .diverged(.lacksAcknowledged) = reason, node.forgotten != nil {
             self.kill(node, cutsPower: false, restarts: false)
-            self.trace.note("must be replaced", Int32(node.place), at: self.now)
+            self.trace.note("must be replaced", Int32(node.index), at: self.now)
             node.state = .dead
             return
         }
@@ -117,8 +119,8 @@ extension World {
     }
 
     /// A member hears that it was removed.
-    func dismissed(_ place: Int, _ peer: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event) else { return }
+    func dismissed(_ nodeIndex: Int, _ peer: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event) else { return }
         node.core?.peerRefused(self.nodes[peer].id)
         self.planTurn(node)
     }
@@ -132,11 +134,11 @@ extension World {
         self.record(node, .stopping)
         core.request(CallTable.ending, .handOver)
         self.planTurn(node)
-        self.plan(.end(Int32(node.place), life: node.life), within: 300_000_000)
+        self.plan(.end(Int32(node.index), life: node.life), within: 300_000_000)
     }
 
-    func end(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), let core = node.core else { return }
+    func end(_ nodeIndex: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), let core = node.core else { return }
         if core.isStopped {
             // The last commit is waited for.
             guard node.commit == nil else { return self.plan(event, within: 10_000_000) }
@@ -152,20 +154,20 @@ extension World {
     func pause(_ node: Node, for time: Int64?) {
         guard node.isAwake else { return }
         node.isPaused = true
-        self.trace.note("paused", Int32(node.place), at: self.now)
+        self.trace.note("paused", Int32(node.index), at: self.now)
         self.record(node, .paused)
         guard let time else { return }
-        self.queue.push(.resume(Int32(node.place), life: node.life), at: self.now + time)
+        self.queue.push(.resume(Int32(node.index), life: node.life), at: self.now + time)
     }
 
-    func resume(_ place: Int, _ life: UInt32) {
-        let node = self.nodes[place]
+    func resume(_ nodeIndex: Int, _ life: UInt32) {
+        let node = self.nodes[nodeIndex]
         guard node.life == life, node.isPaused else { return }
         node.isPaused = false
         // The next tick may not have been due yet: a second one beside it would double the clock.
         let missed =
             node.isTickPlanned ? 0 : max(0, self.now - node.lastTick) / node.tickTime
-        self.trace.note("resumed, missed ticks: $1", Int32(place), UInt64(missed), at: self.now)
+        self.trace.note("resumed, missed ticks: $1", Int32(nodeIndex), UInt64(missed), at: self.now)
         self.record(node, .running)
         if missed > 0 {
             node.core?.tick(UInt64(missed))
@@ -174,7 +176,7 @@ extension World {
         if !node.isTickPlanned {
             node.lastTick = self.now
             node.isTickPlanned = true
-            self.queue.push(.tick(Int32(place), life: life), at: self.now + node.tickTime)
+            self.queue.push(.tick(Int32(nodeIndex), life: life), at: self.now + node.tickTime)
         }
         var held: [Event] = []
         swap(&held, &node.held)
@@ -185,8 +187,8 @@ extension World {
         self.planTurn(node)
     }
 
-    func tick(_ place: Int, _ life: UInt32) {
-        let node = self.nodes[place]
+    func tick(_ nodeIndex: Int, _ life: UInt32) {
+        let node = self.nodes[nodeIndex]
         guard node.life == life, node.state == .up else { return }
         guard !node.isPaused else {
             node.isTickPlanned = false
@@ -196,24 +198,24 @@ extension World {
         node.core?.tick()
         self.checkStall(node)
         self.checkMemory(node)
-        self.queue.push(.tick(Int32(place), life: life), at: self.now + node.tickTime)
+        self.queue.push(.tick(Int32(nodeIndex), life: life), at: self.now + node.tickTime)
         self.planTurn(node)
     }
 
     /// Who joins and who leaves decides who connects.
     func noteMembership(_ node: Node, _ core: ReplicaCore<MemoryBackend>) {
         for member in core.members where member.id != node.id {
-            guard let place = self.place(of: member.id) else { continue }
-            self.tryToConnect(node.place, place)
+            guard let nodeIndex = self.nodeIndex(of: member.id) else { continue }
+            self.tryToConnect(node.index, nodeIndex)
         }
         // Their connections end, and when they come again they are told why.
         for peer in self.nodes where core.cluster.isRemoved(peer.id) {
-            self.close(node.place, peer.place)
+            self.close(node.index, peer.index)
         }
     }
 
     @inline(__always)
-    func place(of id: UInt64) -> Int? {
+    func nodeIndex(of id: UInt64) -> Int? {
         id >= 1 && id <= UInt64(self.nodes.count) ? Int(id) - 1 : nil
     }
 }

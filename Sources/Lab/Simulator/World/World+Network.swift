@@ -11,22 +11,22 @@ extension World {
     /// Sends a message, with the database behind it if it is a snapshot.
     func send(_ node: Node, _ message: Message, _ database: [UInt8]?) {
         if let finding = self.voteCheck.observe(
-            node.place,
+            node.index,
             message,
             term: node.core?.term ?? 0,
-            durable: self.logCheck.durableIndex(node.place)
+            durable: self.logCheck.durableIndex(node.index)
         ) {
             self.fail(finding)
         }
-        guard let to = self.place(of: message.to) else { return }
-        let connection = self.network[node.place, to]
-        guard connection.isOpen, self.isKnown(connection, node.place, to) else {
+        guard let to = self.nodeIndex(of: message.to) else { return }
+        let connection = self.network[node.index, to]
+        guard connection.isOpen, self.isKnown(connection, node.index, to) else {
             return self.cannotSend(node, message, to)
         }
         let flight = Flight(
             message: message,
             database: database,
-            from: node.place,
+            from: node.index,
             to: to,
             generation: connection.generation,
             sent: self.now
@@ -52,14 +52,14 @@ extension World {
     }
 
     private func dispatch(_ flight: Flight, isOrdered: Bool) {
-        let place = Network.link(flight.from, flight.to)
+        let nodeIndex = Network.link(flight.from, flight.to)
         let isFaulty = self.phase == .faults
-        if self.network.links[place].cuts > 0 {
+        if self.network.links[nodeIndex].cuts > 0 {
             // What a connection has taken waits in it, until the connection is given up.
             let waits = flight.database != nil || self.random.chance(self.options.cutHolds)
             guard waits else { return self.record(flight, isLost: true) }
             let number = self.network.take(flight)
-            self.network.links[place].waiting.append(number)
+            self.network.links[nodeIndex].waiting.append(number)
             return
         }
         if isFaulty, flight.database == nil, self.options.loss > 0,
@@ -68,15 +68,15 @@ extension World {
             return self.record(flight, isLost: true)
         }
         var time = self.now + self.options.latency + self.random.upTo(self.options.jitter)
-        time += self.network.links[place].distance + self.network.links[place].latency
-        if self.network.links[place].jitter > 0 {
-            time += self.random.upTo(self.network.links[place].jitter)
+        time += self.network.links[nodeIndex].distance + self.network.links[nodeIndex].latency
+        if self.network.links[nodeIndex].jitter > 0 {
+            time += self.random.upTo(self.network.links[nodeIndex].jitter)
         }
         if let database = flight.database { time += Int64(database.count) * 20 }
-        time = max(time, self.network.links[place].cloggedUntil)
+        time = max(time, self.network.links[nodeIndex].cloggedUntil)
         var keepsOrder = isOrdered
-        if self.network.links[place].bandwidth > 0 {
-            time += self.network.links[place].transmit(
+        if self.network.links[nodeIndex].bandwidth > 0 {
+            time += self.network.links[nodeIndex].transmit(
                 flight,
                 padding: self.options.snapshotPadding,
                 at: self.now
@@ -88,8 +88,8 @@ extension World {
             time += self.random.upTo(20 * (self.options.latency + self.options.jitter))
         }
         if keepsOrder {
-            time = max(time, self.network.links[place].lastArrival)
-            self.network.links[place].lastArrival = time
+            time = max(time, self.network.links[nodeIndex].lastArrival)
+            self.network.links[nodeIndex].lastArrival = time
         }
         self.queue.push(.deliver(self.network.take(flight)), at: time)
     }
@@ -168,7 +168,7 @@ extension World {
     /// A removed member is told so by whom it speaks to.
     func dismiss(_ node: Node, by peer: Node) {
         self.plan(
-            .dismissed(Int32(node.place), by: Int32(peer.place), life: node.life),
+            .dismissed(Int32(node.index), by: Int32(peer.index), life: node.life),
             within: 2_000_000
         )
     }
@@ -177,9 +177,9 @@ extension World {
 
     /// A database is whole and synced; it gets its name only now, as in the daemon, so that nobody sees a
     /// part of it.
-    func arrived(_ place: Int, _ life: UInt32, _ number: Int32, _ event: Event) {
-        guard let node = self.awake(place, life, event), let core = node.core else {
-            if self.nodes[place].life != life, let flight = self.network.remove(number) {
+    func arrived(_ nodeIndex: Int, _ life: UInt32, _ number: Int32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), let core = node.core else {
+            if self.nodes[nodeIndex].life != life, let flight = self.network.remove(number) {
                 self.lost(flight)
             }
             return
@@ -195,9 +195,9 @@ extension World {
                 .syncDirectory(file.directory),
             ])
         } catch {
-            return self.fail(.running, "n\(place + 1) cannot write \(file): \(error)")
+            return self.fail(.running, "n\(nodeIndex + 1) cannot write \(file): \(error)")
         }
-        self.trace.note("received a snapshot at index $1", Int32(place), index, at: self.now)
+        self.trace.note("received a snapshot at index $1", Int32(nodeIndex), index, at: self.now)
         core.receive(flight.message)
         self.tellSnapshot(flight, true)
         self.planTurn(node)

@@ -58,8 +58,8 @@ extension World {
             node.fuse = .max
             node.tearTime = .max
             node.tickTime = 1_000_000_000 / Int64(self.options.ticksPerSecond)
-            self.resume(node.place, node.life)
-            if node.state == .down { self.start(node.place, node.life) }
+            self.resume(node.index, node.life)
+            if node.state == .down { self.start(node.index, node.life) }
         }
     }
 
@@ -67,8 +67,8 @@ extension World {
     private func abandonSome() {
         if self.options.sabotage == .deadMajority {
             self.abandoned = Array(0...(self.options.voters / 2))
-            for place in self.abandoned {
-                self.kill(self.nodes[place], cutsPower: false, restarts: false)
+            for nodeIndex in self.abandoned {
+                self.kill(self.nodes[nodeIndex], cutsPower: false, restarts: false)
             }
             return
         }
@@ -80,13 +80,13 @@ extension World {
         let founders = Array(0..<self.options.voters)
         self.abandoned = Array(self.shuffled(founders).prefix(count))
         let isKilled = self.random.chance(0.5)
-        for place in self.abandoned {
+        for nodeIndex in self.abandoned {
             if isKilled {
-                self.kill(self.nodes[place], cutsPower: true, restarts: false)
+                self.kill(self.nodes[nodeIndex], cutsPower: true, restarts: false)
             } else {
-                for other in self.nodes where other.place != place {
-                    self.cut(place, other.place)
-                    self.cut(other.place, place)
+                for other in self.nodes where other.index != nodeIndex {
+                    self.cut(nodeIndex, other.index)
+                    self.cut(other.index, nodeIndex)
                 }
             }
         }
@@ -128,7 +128,7 @@ extension World {
             return self.awaitQuorumAgain()
         }
         let patience = self.now - self.phaseBegan
-        let members = self.members.filter { !self.abandoned.contains($0.place) }
+        let members = self.members.filter { !self.abandoned.contains($0.index) }
         guard let leader = self.leader, !self.abandoned.contains(leader) else {
             guard patience > self.options.recoveryTime else { return }
             return self.fail(.election, "timed out waiting for a healed quorum to elect a leader")
@@ -153,12 +153,14 @@ extension World {
     }
 
     private func healAbandoned() {
-        for place in self.abandoned {
-            for other in self.nodes where other.place != place {
-                self.mend(place, other.place)
-                self.mend(other.place, place)
+        for nodeIndex in self.abandoned {
+            for other in self.nodes where other.index != nodeIndex {
+                self.mend(nodeIndex, other.index)
+                self.mend(other.index, nodeIndex)
             }
-            if self.nodes[place].state == .down { self.start(place, self.nodes[place].life) }
+            if self.nodes[nodeIndex].state == .down {
+                self.start(nodeIndex, self.nodes[nodeIndex].life)
+            }
         }
         self.abandoned = []
         self.isMinorityLost = false
@@ -179,7 +181,7 @@ extension World {
     var members: [Node] {
         guard let leader = self.leader, let core = self.nodes[leader].core else { return [] }
         return core.cluster.members.compactMap { member in
-            self.place(of: member.id).map { self.nodes[$0] }
+            self.nodeIndex(of: member.id).map { self.nodes[$0] }
         }.filter { $0.state != .dead }
     }
 
@@ -192,7 +194,7 @@ extension World {
         if !self.hasReadAll {
             self.hasReadAll = true
             for node in self.members where node.core?.isLearner == false {
-                self.readAll(node.place)
+                self.readAll(node.index)
             }
             self.askAllProgress()
             return
@@ -220,7 +222,7 @@ extension World {
         self.enter(.requesting)
     }
 
-    private func readAll(_ place: Int) {
+    private func readAll(_ nodeIndex: Int) {
         self.finalReads += 1
         self.operator.process += 1
         let operation = WorkloadOperation.readEverything(symbols: &self.history.symbols)
@@ -234,13 +236,13 @@ extension World {
         )
         let id = self.history.invoke(
             process: self.operator.process,
-            member: Int16(place),
+            member: Int16(nodeIndex),
             label: self.history.label(operation.label),
             transaction: transaction,
             at: self.now
         )
         let timeout = 3_000_000_000 + 4 * self.options.distance
-        self.call(.final, place, CallMessage(request), id, timeout: timeout)
+        self.call(.final, nodeIndex, CallMessage(request), id, timeout: timeout)
     }
 
     /// A read at the end that failed is tried again: nothing is wrong any more.
@@ -294,7 +296,7 @@ extension World {
         guard let core = first.core, let hash = try? core.keyspace.hash(0) else { return nil }
         let rows = core.keyspace.store.fullHash()
         self.finalHash = rows
-        for node in members where node.place != first.place {
+        for node in members where node.index != first.index {
             guard let other = node.core else { continue }
             let otherHash = try? other.keyspace.hash(0)
             guard otherHash == hash else {
@@ -355,7 +357,7 @@ extension World {
         self.digest.mix(self.finalHash)
         let evaluation = RunEvaluation(
             of: self.history,
-            held: self.expectations,
+            against: self.expectations,
             // A run whose unknown outcomes cannot be told apart soon is counted as undecided, unless
             // somebody wants to read about it.
             effort: self.options.recordsWorld ? .full : .brief

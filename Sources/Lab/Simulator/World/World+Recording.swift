@@ -42,8 +42,8 @@ extension World {
         let leader = self.leader
         self.recordVoters(of: leader)
         let term = leader.flatMap { self.nodes[$0].core?.term } ?? self.recordedLeader.term
-        let (place, recordedTerm) = self.recordedLeader
-        guard leader != place || term != recordedTerm else { return }
+        let (nodeIndex, recordedTerm) = self.recordedLeader
+        guard leader != nodeIndex || term != recordedTerm else { return }
         self.recordedLeader = (leader, term)
         self.record(LeaderEvent(member: leader.map { "n\($0 + 1)" } ?? "", term: term))
     }
@@ -53,7 +53,7 @@ extension World {
         let voters = core.configuration.confState.voters
         guard voters != self.recordedVoters else { return }
         self.recordedVoters = voters
-        let names = voters.compactMap { self.place(of: $0) }.map { self.nodes[$0].name }
+        let names = voters.compactMap { self.nodeIndex(of: $0) }.map { self.nodes[$0].name }
         self.record(VotersEvent(members: names))
     }
 

@@ -12,12 +12,12 @@ extension World {
         guard !node.isTurnPlanned else { return }
         node.isTurnPlanned = true
         let time = self.now + 1_000 + self.random.upTo(self.options.turnDelay)
-        self.queue.push(.turn(Int32(node.place), life: node.life), at: time)
+        self.queue.push(.turn(Int32(node.index), life: node.life), at: time)
     }
 
     /// The node of an event, if it still has that life; what comes for a paused one waits.
-    func awake(_ place: Int, _ life: UInt32, _ event: Event) -> Node? {
-        let node = self.nodes[place]
+    func awake(_ nodeIndex: Int, _ life: UInt32, _ event: Event) -> Node? {
+        let node = self.nodes[nodeIndex]
         guard node.life == life, node.state == .up else { return nil }
         guard !node.isPaused else {
             node.held.append(event)
@@ -26,18 +26,18 @@ extension World {
         return node
     }
 
-    func turn(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), let core = node.core else { return }
+    func turn(_ nodeIndex: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), let core = node.core else { return }
         node.isTurnPlanned = false
         node.toldUnreachable.removeAll(keepingCapacity: true)
         node.flush(core, holdsWrites: self.postponeWritesAtRandom(node, core))
         node.noteCompaction(core)
-        if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
+        if let finding = self.logCheck.observe(nodeIndex, core) { self.fail(finding) }
         if let finding = self.voteCheck.observeLog(
-            place,
+            nodeIndex,
             term: core.term,
-            durable: self.logCheck.durableIndex(place),
-            lastTerm: self.logCheck.durableTerm(place)
+            durable: self.logCheck.durableIndex(nodeIndex),
+            lastTerm: self.logCheck.durableTerm(nodeIndex)
         ) {
             self.fail(finding)
         }
@@ -66,7 +66,7 @@ extension World {
             self.random.chance(0.5)
         else { return false }
         let deadline = self.now + 1_000 + self.random.upTo(3_000_000)
-        self.queue.push(.turn(Int32(node.place), life: node.life), at: deadline)
+        self.queue.push(.turn(Int32(node.index), life: node.life), at: deadline)
         return true
     }
 
@@ -76,7 +76,7 @@ extension World {
             core.keyspace.store.seal()
             node.commit = number
             node.commitIndexAtWrite.backend = self.logCheck.committedIndex
-            self.plan(.commit(Int32(node.place), life: node.life), within: self.options.commitTime)
+            self.plan(.commit(Int32(node.index), life: node.life), within: self.options.commitTime)
             if self.burns(node) { return }
         }
         if let batch = node.effects.disk {
@@ -93,7 +93,7 @@ extension World {
             node.cleaningNumber = batch.number
             node.nextCleaning = 0
             self.plan(
-                .housekeeping(Int32(node.place), life: node.life),
+                .housekeeping(Int32(node.index), life: node.life),
                 within: self.options.syncTime
             )
         }
@@ -113,7 +113,7 @@ extension World {
         }
         if let file = node.effects.install {
             node.install = file
-            self.plan(.install(Int32(node.place), life: node.life), within: self.options.commitTime)
+            self.plan(.install(Int32(node.index), life: node.life), within: self.options.commitTime)
         }
         if node.effects.membershipChanged { self.noteMembership(node, core) }
         if let reason = node.effects.stop { self.stop(node, because: reason) }
@@ -142,14 +142,14 @@ extension World {
             let step = node.batch[node.nextStep]
             if Self.isSync(step) {
                 self.plan(
-                    .log(Int32(node.place), life: node.life),
+                    .log(Int32(node.index), life: node.life),
                     within: self.options.syncTime * node.slowness
                 )
                 return true
             }
             if self.now < node.fullUntil, Self.needsRoom(step) {
                 // The daemon's log waits for room and tries again.
-                self.plan(.log(Int32(node.place), life: node.life), within: 500_000_000)
+                self.plan(.log(Int32(node.index), life: node.life), within: 500_000_000)
                 return true
             }
             node.nextStep += 1
@@ -164,8 +164,8 @@ extension World {
     }
 
     /// The sync that the log's thread waited for is done.
-    func log(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), node.batchNumber != nil else { return }
+    func log(_ nodeIndex: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), node.batchNumber != nil else { return }
         let step = node.batch[node.nextStep]
         guard Self.isSync(step) else {
             _ = self.workOnLog(node)
@@ -175,7 +175,7 @@ extension World {
         if node.failsNextSync {
             if case .sync(let file) = step { node.disk.failSync(file) }
             self.count(.unscheduledFault(.failedSync), node)
-            self.trace.note("sync failed", Int32(place), at: self.now)
+            self.trace.note("sync failed", Int32(nodeIndex), at: self.now)
             return self.kill(node, cutsPower: false)
         }
         node.nextStep += 1
@@ -210,8 +210,8 @@ extension World {
     }
 
     /// Everything of a housekeeping batch at once: another thread does it beside the log's.
-    func clean(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), let number = node.cleaningNumber else {
+    func clean(_ nodeIndex: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), let number = node.cleaningNumber else {
             return
         }
         while node.nextCleaning < node.cleaning.count {
@@ -252,29 +252,29 @@ extension World {
 
     // The database.
 
-    func commit(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), node.commit != nil else { return }
+    func commit(_ nodeIndex: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), node.commit != nil else { return }
         if self.isBackendStalled(node) { return self.plan(event, within: 50_000_000) }
         node.finishCommit()
         self.planTurn(node)
     }
 
-    func install(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), let core = node.core,
+    func install(_ nodeIndex: Int, _ life: UInt32, _ event: Event) {
+        guard let node = self.awake(nodeIndex, life, event), let core = node.core,
             node.install != nil
         else { return }
         do {
             try node.installDatabase()
         } catch {
-            return self.fail(.running, "n\(place + 1) cannot install a snapshot: \(error)")
+            return self.fail(.running, "n\(nodeIndex + 1) cannot install a snapshot: \(error)")
         }
         self.trace.note(
             "installed a snapshot at index $1",
-            Int32(place),
+            Int32(nodeIndex),
             core.appliedIndex,
             at: self.now
         )
-        if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
+        if let finding = self.logCheck.observe(nodeIndex, core) { self.fail(finding) }
         self.planTurn(node)
     }
 }

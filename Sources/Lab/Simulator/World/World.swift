@@ -65,7 +65,7 @@ package final class World {
     var removalPartition: RemovalPartition?
     /// What members forgot that were put back to older copies.
     var forgotten: [Reach] = []
-    var recordedLeader: (place: Int?, term: UInt64) = (nil, 0)
+    var recordedLeader: (index: Int?, term: UInt64) = (nil, 0)
     var recordedVoters: [UInt64] = []
     var `operator` = Operator()
     /// How many nodes the phase of the quorum leaves alone: they stay broken.
@@ -130,10 +130,10 @@ package final class World {
         }
         let last = self.nodes.count - 1
         for node in self.nodes {
-            self.network.links[Network.link(node.place, last)].bandwidth = self.options.bandwidth
-            let delay: Int64 = node.place == last && self.options.bandwidth > 0 ? 6_000_000_000 : 0
+            self.network.links[Network.link(node.index, last)].bandwidth = self.options.bandwidth
+            let delay: Int64 = node.index == last && self.options.bandwidth > 0 ? 6_000_000_000 : 0
             self.queue.push(
-                .start(Int32(node.place), life: 0),
+                .start(Int32(node.index), life: 0),
                 at: delay + self.random.upTo(50_000_000)
             )
         }
@@ -178,7 +178,7 @@ package final class World {
         options.watchFragmentBytes = self.options.watchFragmentBytes
         options.published = ("n\(number)", ["http://10.0.0.\(number):2379"])
         let node = Node(
-            place: number - 1,
+            index: number - 1,
             options: options,
             founding: founding,
             firstMembers: firstMembers,

@@ -13,6 +13,6 @@ extension History {
         var expectations = Expectations(forImported: history)
         if let level { expectations.isolation = level }
         if isLinearizable { expectations.linearizable = true }
-        return ImportedEvaluation(of: history, held: expectations).verdict
+        return ImportedEvaluation(of: history, against: expectations).verdict
     }
 }

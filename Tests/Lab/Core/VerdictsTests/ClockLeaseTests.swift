@@ -92,6 +92,6 @@ import Verdicts
         history.events.append(LabEvent(time: fault.start, name: "fault", fields: fields))
         var expectations = Expectations.undeclared
         expectations.lease = true
-        return RunEvaluation(of: history, held: expectations).outcome.violations.map(\.name)
+        return RunEvaluation(of: history, against: expectations).outcome.violations.map(\.name)
     }
 }

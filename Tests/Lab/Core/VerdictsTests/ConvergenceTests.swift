@@ -58,7 +58,7 @@ import Verdicts
             line.event(at: 0), KeyEvent("k", .present, value: "new").event(at: 1),
             ProgramEvent(.exited, of: "app1", at: 2).event(at: 2),
         ]
-        let results = RunEvaluation(of: history, held: Expectations()).results
+        let results = RunEvaluation(of: history, against: Expectations()).results
         #expect(results.first { $0.name == .convergesWithin }?.status == .inconclusive)
     }
 
@@ -92,7 +92,7 @@ import Verdicts
             )
             history.events.append(FaultStateEvent(record, origin: 0).event(at: start))
         }
-        let results = RunEvaluation(of: history, held: Expectations()).results
+        let results = RunEvaluation(of: history, against: Expectations()).results
         return try #require(results.first { $0.name == .convergesWithin })
     }
 
@@ -153,7 +153,7 @@ import Verdicts
     @Test func `a program whose values are all unreadable does not hold`() throws {
         var history = History()
         history.events = [self.line(.malformed, "INFO tern: value k", at: 1)]
-        let results = RunEvaluation(of: history, held: Expectations()).results
+        let results = RunEvaluation(of: history, against: Expectations()).results
         #expect(results.first { $0.name == .convergesWithin }?.status == .inconclusive)
     }
 

@@ -35,7 +35,7 @@ import Verdicts
             )
             history.events.append(state.event(at: Int64(index + 1) * 1_000_000_000))
         }
-        return RunEvaluation(of: history, held: Expectations())
+        return RunEvaluation(of: history, against: Expectations())
     }
 
     private func status(_ reports: (String, Int64, String)...) -> RunStatus? {

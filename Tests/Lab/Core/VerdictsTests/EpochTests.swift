@@ -80,7 +80,7 @@ import Verdicts
         if !isAfter { self.run.restore(self.backup) }
         let finding = self.run.evaluation.outcome.violations.first
         #expect(finding?.name == "stale-read" && finding?.witness == [write, read])
-        var online = OnlineCheck(held: ModelRun.expectations)
+        var online = OnlineCheck(against: ModelRun.expectations)
         #expect(online.checkOrder(self.run.history)?.witness == [write, read])
     }
 
@@ -161,10 +161,10 @@ import Verdicts
         differing.event("agreement", [.init("n1", "aa"), .init("n2", "ab")])
         differing.restore(self.backup)
         differing.event("agreement", [.init("n1", "aa"), .init("n2", "aa")])
-        #expect(RunEvaluation(of: differing.history, held: expectations).status == .violated)
+        #expect(RunEvaluation(of: differing.history, against: expectations).status == .violated)
         self.run.event("agreement", [.init("n1", "aa"), .init("n2", "aa")])
         self.run.restore(self.backup)
-        #expect(RunEvaluation(of: self.run.history, held: expectations).status == .inconclusive)
+        #expect(RunEvaluation(of: self.run.history, against: expectations).status == .inconclusive)
     }
 
     @Test(arguments: [(0, true), (2, true), (1_000, false)] as [(Int64, Bool)])

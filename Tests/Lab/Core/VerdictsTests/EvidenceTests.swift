@@ -36,7 +36,7 @@ import Verdicts
         let history = try HistoryReader.read(Array(text.utf8))
         return RunEvaluation(
             of: history,
-            held: Expectations.recorded(in: history)?.expectations ?? .undeclared
+            against: Expectations.recorded(in: history)?.expectations ?? .undeclared
         )
     }
 
@@ -204,8 +204,8 @@ import Verdicts
     private func judge(adding events: [LabEvent]) throws -> RunEvaluation {
         var history = try HistoryReader.read(Array(Self.sample.utf8))
         history.events += events
-        let held = try #require(Expectations.recorded(in: history)).expectations
-        return RunEvaluation(of: history, held: held)
+        let limits = try #require(Expectations.recorded(in: history)).expectations
+        return RunEvaluation(of: history, against: limits)
     }
 
     @Test(arguments: [Undecided.Reason.noRecovery, .faultNotHealed])

@@ -31,7 +31,7 @@ import Verdicts
         if let delay = FaultDelayEvent(of: record, plannedAt: 0) {
             history.events.append(delay.event(at: record.start))
         }
-        let remarks = RunEvaluation(of: history, held: .undeclared).remarks.joined()
+        let remarks = RunEvaluation(of: history, against: .undeclared).remarks.joined()
         #expect(remarks.contains("later than scheduled") == isLate)
         #expect(remarks.contains("\(fault) came 9") == isLate)
     }

@@ -92,7 +92,7 @@ import Verdicts
             (expectations.agreement, expectations.linearizable) = (false, false)
             (expectations.lostAcks, expectations.progress) = (nil, true)
             expectations.writeOutage = writeOutage
-            return RunEvaluation(of: script.history, held: expectations)
+            return RunEvaluation(of: script.history, against: expectations)
         }
 
         func progress() throws -> ExpectationResult {
@@ -270,7 +270,7 @@ import Verdicts
     func `another checker is advised only if the run has its final answers`(finals: Int) throws {
         var script = try Self.healed()
         script.history.header.append(.init("finalRequests", "\(finals)"))
-        let doubts = RunEvaluation(of: script.history, held: Expectations()).undecided
+        let doubts = RunEvaluation(of: script.history, against: Expectations()).undecided
         #expect(doubts.contains { $0.sentence.contains("--checker") } == (finals == 0))
     }
 }

@@ -20,7 +20,7 @@ import Verdicts
     }
 
     private func isIncomplete(_ text: some StringProtocol) throws -> Bool {
-        RunEvaluation(of: try self.read(text), held: .undeclared).undecided.map(\.reason)
+        RunEvaluation(of: try self.read(text), against: .undeclared).undecided.map(\.reason)
             .contains(.incompleteHistory)
     }
 
@@ -41,7 +41,7 @@ import Verdicts
     func `its header decides on the exit`(exits: String, violations: Int) throws {
         let history = try self.read(self.text.replacing("3:stopped", with: exits))
         #expect(
-            RunEvaluation(of: history, held: .undeclared).outcome.violations.count == violations
+            RunEvaluation(of: history, against: .undeclared).outcome.violations.count == violations
         )
     }
 

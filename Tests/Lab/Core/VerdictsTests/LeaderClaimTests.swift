@@ -74,7 +74,7 @@ import Verdicts
     private func evaluation(limit: Int64? = nil) -> RunEvaluation {
         var expectations = Expectations()
         expectations.leaderOverlap = limit.map { $0 * Self.millisecond }
-        return RunEvaluation(of: self.history, held: expectations)
+        return RunEvaluation(of: self.history, against: expectations)
     }
 
     @Test mutating func `an overlap is a remark, unless an expectation limits it`() {
@@ -305,7 +305,7 @@ import Verdicts
         }
         var expectations = Expectations()
         expectations.elections = 0
-        let results = RunEvaluation(of: self.history, held: expectations).results
+        let results = RunEvaluation(of: self.history, against: expectations).results
         #expect(results.first { $0.name == .elections }?.status == .inconclusive)
     }
 }

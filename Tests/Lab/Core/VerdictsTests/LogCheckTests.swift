@@ -23,7 +23,7 @@ import Verdicts
     private func statuses(of text: String) throws -> [RunStatus?] {
         let history = try HistoryReader.read(Array(text.utf8))
         let expectations = try #require(Expectations.recorded(in: history)).expectations
-        let results = RunEvaluation(of: history, held: expectations).results
+        let results = RunEvaluation(of: history, against: expectations).results
         return [CheckName.forbiddenLogs, .requiredLogs].map { name in
             results.first { $0.name == name }?.status
         }

@@ -80,7 +80,7 @@ private struct Kills {
         expectations.agreement = false
         expectations.newLeaderWithin = Self.second
         expectations.writeOutage = Self.second
-        return RunEvaluation(of: self.history, held: expectations)
+        return RunEvaluation(of: self.history, against: expectations)
     }
 }
 
@@ -147,7 +147,7 @@ private struct Kills {
         var expectations = Expectations.undeclared
         expectations.writeOutage = Kills.second / 20
         func status() -> RunStatus? {
-            RunEvaluation(of: history, held: expectations).results.last?.status
+            RunEvaluation(of: history, against: expectations).results.last?.status
         }
         #expect(status() == .violated)
         for (second, expected) in [(Int64(1), RunStatus.violated), (2, .inconclusive)] {
@@ -208,7 +208,7 @@ private struct Kills {
         expectWording([Self.sentence(history)], "partitioned")
         var expectations = Expectations.undeclared
         expectations.operationsMin = 100
-        let evaluation = RunEvaluation(of: history, held: expectations)
+        let evaluation = RunEvaluation(of: history, against: expectations)
         expectWording([evaluation.evidence], "evidence")
         #expect(
             evaluation.remarks.contains { $0.hasPrefix("etcd allows stale serializable reads") }
@@ -217,6 +217,6 @@ private struct Kills {
     }
 
     private static func sentence(_ history: History) -> String {
-        RunEvaluation(of: history, held: .undeclared).sentence
+        RunEvaluation(of: history, against: .undeclared).sentence
     }
 }

@@ -55,7 +55,7 @@ import Verdicts
                 FaultStateEvent(record, origin: 0).event(at: 20 * Self.second),
                 crash.event(at: life.upperBound * Self.second),
             ]
-        return RunEvaluation(of: history, held: .undeclared)
+        return RunEvaluation(of: history, against: .undeclared)
     }
 
     @Test(

@@ -346,6 +346,6 @@ struct ModelRun {
     var evaluation: RunEvaluation {
         var run = self
         run.send(run.listing(), label: "final")
-        return RunEvaluation(of: run.history, held: Self.expectations)
+        return RunEvaluation(of: run.history, against: Self.expectations)
     }
 }

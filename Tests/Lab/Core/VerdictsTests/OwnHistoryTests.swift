@@ -18,7 +18,7 @@ import Verdicts
     private func evaluation(of text: String) throws -> RunEvaluation {
         let history = try HistoryReader.read(Array(text.utf8))
         let expectations = try #require(Expectations.recorded(in: history)).expectations
-        return RunEvaluation(of: history, held: expectations)
+        return RunEvaluation(of: history, against: expectations)
     }
 
     @Test func `its verdict needs no checker`() throws {

@@ -45,7 +45,7 @@ import Verdicts
             var expectations = Expectations()
             expectations.isolation = level
             expectations.lostAcks = 1
-            return RunEvaluation(of: self.history, held: expectations).outcome.violations.map(
+            return RunEvaluation(of: self.history, against: expectations).outcome.violations.map(
                 \.name
             )
         }

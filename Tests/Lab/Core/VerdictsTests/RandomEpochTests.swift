@@ -174,7 +174,7 @@ private struct RandomRun {
 
     @Test func `the online check finds nothing in a correct store's growing history`() {
         for seed in UInt64(1_001)...1_040 {
-            var check = OnlineCheck(held: ModelRun.expectations)
+            var check = OnlineCheck(against: ModelRun.expectations)
             for history in RandomRun(seed: seed).prefixes {
                 #expect(check.checkOrder(history) == nil, "seed \(seed)")
                 #expect(check.judge(history).violations.first == nil, "seed \(seed)")

@@ -144,7 +144,7 @@ private struct Run {
         var expectations = Expectations.undeclared
         expectations.newLeaderWithin = 1_000 * Self.millisecond
         expectations.writeOutage = 1_000 * Self.millisecond
-        return RunEvaluation(of: run.history, held: expectations)
+        return RunEvaluation(of: run.history, against: expectations)
     }
 
     var analysis: RunAnalysis { self.evaluation.analysis }

@@ -102,7 +102,7 @@ private struct Sketch {
         _ expectations: Expectations = .init(),
         known: CheckOutcome = .init()
     ) -> RunEvaluation {
-        RunEvaluation(of: self.history, held: expectations, known: known)
+        RunEvaluation(of: self.history, against: expectations, known: known)
     }
 
     /// A healthy run: one write, seen at the end, and members that agree.

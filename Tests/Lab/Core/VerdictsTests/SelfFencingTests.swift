@@ -86,7 +86,7 @@ import Verdicts
                 under: fault,
                 [start, exit.event(at: end), crash.event(at: end)]
             )
-            let verdict = RunEvaluation(of: history, held: .undeclared)
+            let verdict = RunEvaluation(of: history, against: .undeclared)
             let isExplained = isCutOff && signal == nil
             #expect(verdict.outcome.violations.isEmpty == isExplained)
             #expect(
@@ -160,7 +160,7 @@ import Verdicts
             [crash.event(at: 11 * Self.second)],
             exits: exits
         )
-        return RunEvaluation(of: history, held: .undeclared)
+        return RunEvaluation(of: history, against: .undeclared)
     }
 
     @Test(
@@ -216,7 +216,7 @@ import Verdicts
         let leader = LeaderEvent(member: "db1", term: 1).event(at: 0)
         var history = try self.history(under: fault, [leader] + crashes)
         history.header += header
-        return RunEvaluation(of: history, held: .undeclared)
+        return RunEvaluation(of: history, against: .undeclared)
     }
 
     @Test(arguments: ["isolate db1", "kill db2,db3", "pause db1", "move-leader db2"])
@@ -318,7 +318,10 @@ import Verdicts
         let events = [
             LeaderEvent(member: "db1", term: 1).event(at: 0), crash.event(at: 11 * Self.second),
         ]
-        let verdict = RunEvaluation(of: try self.history(under: fault, events), held: .undeclared)
+        let verdict = RunEvaluation(
+            of: try self.history(under: fault, events),
+            against: .undeclared
+        )
         #expect(verdict.outcome.violations.isEmpty == isExcused)
     }
 
@@ -339,7 +342,7 @@ import Verdicts
         ]
         let verdict = RunEvaluation(
             of: try self.history(under: "old-disk db1", events),
-            held: .undeclared
+            against: .undeclared
         )
         #expect(verdict.outcome.violations.map(\.kind) == (isCrash ? [.memberCrash] : []))
         #expect(
@@ -365,7 +368,7 @@ import Verdicts
         var exit = MemberStateEvent(.exited, of: "db1")
         exit.signal = 9
         let history = try self.history(under: "old-disk db1", [exit.event(at: 11 * Self.second)])
-        let exits = RunEvaluation(of: history, held: .undeclared).analysis.exits
+        let exits = RunEvaluation(of: history, against: .undeclared).analysis.exits
         #expect(exits.map(\.time) == [11 * Self.second])
     }
 
@@ -394,7 +397,7 @@ import Verdicts
         ]
         let history = try self.history(under: "move-leader db2", events)
         #expect(
-            RunEvaluation(of: history, held: .undeclared).outcome.violations.isEmpty == isExcused
+            RunEvaluation(of: history, against: .undeclared).outcome.violations.isEmpty == isExcused
         )
     }
 
@@ -411,7 +414,7 @@ import Verdicts
         let time = 15 * Self.second
         let exit = MemberStateEvent(.exited, of: "db1").event(at: time)
         let history = try self.history(under: fault, [exit, crash.event(at: time)])
-        let verdict = RunEvaluation(of: history, held: .undeclared)
+        let verdict = RunEvaluation(of: history, against: .undeclared)
         #expect(verdict.outcome.violations.isEmpty == mayCutOff)
         #expect(verdict.undecided.map(\.reason).contains(.possibleSelfFencing) == mayCutOff)
         #expect(UnplannedExit.fencedMembers(in: history) == (mayCutOff ? ["db1"] : []))
@@ -435,7 +438,7 @@ import Verdicts
         }
         let verdict = RunEvaluation(
             of: try self.history(under: "isolate db1", events),
-            held: .undeclared
+            against: .undeclared
         )
         #expect(verdict.undecided.map(\.reason).contains(.noRecovery) != hasRecovered)
     }
@@ -451,7 +454,7 @@ import Verdicts
         }
         let verdict = RunEvaluation(
             of: try self.history(under: "isolate db1", events),
-            held: .undeclared
+            against: .undeclared
         )
         #expect(verdict.undecided.map(\.reason).contains(.noRecovery) == hasCrashed)
     }
@@ -491,7 +494,7 @@ import Verdicts
         let events = [request.event(at: 11 * Self.second), exit.event(at: 12 * Self.second)]
         let verdict = RunEvaluation(
             of: try self.history(under: "isolate db1", events),
-            held: .undeclared
+            against: .undeclared
         )
         #expect(verdict.undecided.map(\.reason).contains(.incompleteHistory) == isUndecided)
     }

@@ -55,9 +55,9 @@ import Verdicts
             run.history.events.append(claim.event(at: claim.until))
         }
         run.history.events.sort { $0.time < $1.time }
-        let (held, unknown) = try #require(Expectations.recorded(in: run.history))
+        let (limits, unknown) = try #require(Expectations.recorded(in: run.history))
         #expect(unknown.isEmpty)
-        return RunEvaluation(of: run.history, held: held, effort: .brief)
+        return RunEvaluation(of: run.history, against: limits, effort: .brief)
     }
 
     private func addFaults(to run: inout TimedRun) throws {

@@ -9,7 +9,7 @@ import Verdicts
         _ fault: String,
         probes: [ProbeResult] = [],
         events: [LabEvent] = [],
-        held: Expectations = Expectations()
+        against limits: Expectations = Expectations()
     ) throws -> RunEvaluation {
         let record = FaultRecord(
             id: 1,
@@ -23,7 +23,7 @@ import Verdicts
         var history = History()
         history.header = HeaderKey.fields([.system: "toy"])
         history.events = [RunPhase.setup.event(at: 0)] + record.events + events
-        return RunEvaluation(of: history, held: held, effort: .brief)
+        return RunEvaluation(of: history, against: limits, effort: .brief)
     }
 
     @Test(arguments: [
@@ -83,9 +83,9 @@ import Verdicts
     @Test func `a missing recovery points to the logs, also beside an undecided limit`() throws {
         let probe = ProbeResult(phase: .during, name: "s1", passed: true, detail: "gone")
         let hang = Undecided(.noRecovery, "The cluster did not recover.").event(at: 30)
-        var held = Expectations()
-        held.writeOutage = 1_000_000_000
-        let evaluation = try self.judge("kill s1", probes: [probe], events: [hang], held: held)
+        var limits = Expectations()
+        limits.writeOutage = 1_000_000_000
+        let evaluation = try self.judge("kill s1", probes: [probe], events: [hang], against: limits)
         #expect(
             evaluation.results.contains { $0.name == .writeOutage && $0.status == .inconclusive }
         )

@@ -58,7 +58,7 @@ import Verdicts
             Violation(name: "lost-job", sentence: "A job is lost.", witness: witness)
         ]
         return try #require(
-            RunEvaluation(of: history, held: .undeclared, known: known).explanations.first
+            RunEvaluation(of: history, against: .undeclared, known: known).explanations.first
         )
     }
 
@@ -113,7 +113,9 @@ import Verdicts
         var crash = MemberCrash(member: "db2")
         (crash.startedAt, crash.wasReady, crash.exitStatus) = (3 * Self.second, false, 1)
         history.events.append(crash.event(at: 4 * Self.second))
-        let story = try #require(RunEvaluation(of: history, held: .undeclared).explanations.first)
+        let story = try #require(
+            RunEvaluation(of: history, against: .undeclared).explanations.first
+        )
         #expect(self.steps(in: story) == [fault, "pause db1", "db2 crashed"])
         #expect(story.focus == 4 * Self.second)
     }

@@ -111,7 +111,7 @@ import Verdicts
             var expectations = Expectations()
             expectations.agreement = false
             expectations.linearizable = self.isLinearizable
-            return RunEvaluation(of: history, held: expectations)
+            return RunEvaluation(of: history, against: expectations)
         }
     }
 

@@ -68,7 +68,7 @@ import Verdicts
         func evaluation(linearizable: Bool = true) -> RunEvaluation {
             var expectations = Expectations()
             (expectations.agreement, expectations.linearizable) = (false, linearizable)
-            return RunEvaluation(of: self.history, held: expectations)
+            return RunEvaluation(of: self.history, against: expectations)
         }
 
         var kinds: [Violation.Kind] { self.evaluation().outcome.violations.map(\.kind) }
@@ -262,7 +262,7 @@ import Verdicts
         var expectations = Expectations()
         expectations.failedRequests = FailureLimit("1%")
         #expect(
-            RunEvaluation(of: script.history, held: expectations).status
+            RunEvaluation(of: script.history, against: expectations).status
                 == (isFinished ? .violated : .inconclusive)
         )
     }
@@ -324,7 +324,7 @@ import Verdicts
         expectations.allowDuplicates = allowDuplicates
         script.history.header.append(expectations.field)
         #expect(Expectations.recorded(in: script.history)?.expectations == expectations)
-        let evaluation = RunEvaluation(of: script.history, held: expectations)
+        let evaluation = RunEvaluation(of: script.history, against: expectations)
         #expect(evaluation.status == status)
         #expect(
             ([evaluation.evidence] + evaluation.remarks).count { $0.contains(#""a" is repeated"#) }
@@ -512,7 +512,7 @@ import Verdicts
             """
         let evaluation = RunEvaluation(
             of: try HistoryReader.read(Array(text.utf8)),
-            held: Expectations()
+            against: Expectations()
         )
         #expect(evaluation.outcome.violations.map(\.kind) == [.lostWrite])
     }

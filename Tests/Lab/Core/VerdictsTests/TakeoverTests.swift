@@ -9,11 +9,11 @@ import Verdicts
 @Suite struct TakeoverTests {
     private struct Run {
         var history = History()
-        var held = Expectations.undeclared
+        var expectations = Expectations.undeclared
         private var faults = 0
 
         init(watches: Bool = true) {
-            self.held.exitStatus = 0
+            self.expectations.exitStatus = 0
             if watches { self.history.header = [.init("election", "/leader")] }
             let members = ["n1", "n2", "n3"]
             self.history.events =
@@ -82,7 +82,7 @@ import Verdicts
             history.events += names.map {
                 ProgramEvent(.stopped, of: $0, at: 0, number: 143).event(at: Self.time(100))
             }
-            return RunEvaluation(of: history, held: self.held)
+            return RunEvaluation(of: history, against: self.expectations)
         }
 
         func result(_ name: CheckName) throws -> ExpectationResult {
@@ -102,7 +102,7 @@ import Verdicts
 
     @Test func `a watched election holds without lines, and exclusivity is not checked`() throws {
         var run = try self.failover()
-        run.held.exclusive = true
+        run.expectations.exclusive = true
         #expect(try run.result(.takeovers).status == .holds)
         #expect(try run.result(.exitStatus).status == .holds)
         #expect(try !run.result(.exclusive).isApplicable)
@@ -113,7 +113,7 @@ import Verdicts
     @Test(arguments: [(1.9, RunStatus.violated), (2, .inconclusive), (3, .holds)])
     func `the bounds of a takeover decide its limit`(limit: Double, status: RunStatus) throws {
         var run = try self.failover()
-        run.held.takeoverWithin = Run.time(limit)
+        run.expectations.takeoverWithin = Run.time(limit)
         #expect(try run.result(.takeoverWithin).status == status)
     }
 
@@ -126,7 +126,7 @@ import Verdicts
         if hasClaim { run.add(.claim, "app1", at: 2) }
         run.add(.claim, "app2", at: 15)
         for time in [15.0, 30] { run.add(.act, "app2", at: time) }
-        run.held.takeoverWithin = Run.time(expected.limit)
+        run.expectations.takeoverWithin = Run.time(expected.limit)
         #expect(try run.result(.takeoverWithin).status == expected.status)
         #expect(try !run.result(.takeovers).sentence.contains("the run ended"))
     }
@@ -146,7 +146,7 @@ import Verdicts
             run.add(.malformed, "app2", at: 13)
         }
         run.add(.act, "app2", at: 16.5)
-        run.held.takeoverWithin = Run.time(5)
+        run.expectations.takeoverWithin = Run.time(5)
         #expect(try run.result(.takeoverWithin).status == .inconclusive)
     }
 
@@ -169,7 +169,7 @@ import Verdicts
         try run.fault(fault, on: fault == "isolate app1" ? links : ["app1"], 10...72)
         let result = try run.result(.takeovers)
         #expect(result.doubt?.reason == .noRecovery && result.sentence.contains("has no lease"))
-        run.held.takeoverWithin = Run.time(30)
+        run.expectations.takeoverWithin = Run.time(30)
         #expect(try run.result(.takeoverWithin).status == .violated)
     }
 
@@ -186,7 +186,7 @@ import Verdicts
         run.key(of: "app1", at: 1, lease: 15)
         try run.fault("kill app1", on: ["app1"], 10...11)
         run.key(of: "app2", at: 25, written: 2, lease: 15)
-        run.held.takeoverWithin = Run.time(10)
+        run.expectations.takeoverWithin = Run.time(10)
         #expect(try run.result(.takeoverWithin).status == .violated)
     }
 
@@ -194,7 +194,7 @@ import Verdicts
         var run = Run()
         run.key(of: "app1", at: 1, lease: 15)
         try run.fault("kill app1", on: ["app1"], 10...11)
-        run.held.takeoverWithin = Run.time(10)
+        run.expectations.takeoverWithin = Run.time(10)
         #expect(try run.result(.takeoverWithin).status == .inconclusive)
     }
 
@@ -208,7 +208,7 @@ import Verdicts
         run.key(.vacant, at: 12)
         if campaigns { run.key(of: "app2", at: 30.5) }
         #expect(try run.result(.takeovers).sentence.contains("campaigned again") != campaigns)
-        run.held.takeoverWithin = Run.time(2)
+        run.expectations.takeoverWithin = Run.time(2)
         #expect(try run.result(.takeoverWithin).status == (campaigns ? .holds : .violated))
     }
 
@@ -233,7 +233,7 @@ import Verdicts
         try disturbed.fault("pause n1", on: ["n1"], 11...19.5)
         for var run in [blind, disturbed] {
             run.key(of: "app2", at: 20)
-            run.held.takeoverWithin = Run.time(5)
+            run.expectations.takeoverWithin = Run.time(5)
             #expect(try run.result(.takeoverWithin).status == .inconclusive)
         }
     }
@@ -243,7 +243,7 @@ import Verdicts
         run.key(of: "app1", at: 1)
         try run.fault("slow-cpu app1 5%", on: ["app1"], 10...40)
         run.key(of: "app2", at: 30, written: 2)
-        run.held.takeoverWithin = Run.time(5)
+        run.expectations.takeoverWithin = Run.time(5)
         #expect(try run.result(.takeoverWithin).status == .inconclusive)
     }
 
@@ -260,7 +260,7 @@ import Verdicts
         run.key(of: "app1", at: 1, lease: 15)
         try run.fault("pause app1", on: ["app1"], 10...15)
         run.key(of: "app2", at: 25, lease: 15)
-        run.held.takeoverWithin = Run.time(8)
+        run.expectations.takeoverWithin = Run.time(8)
         #expect(try run.result(.takeoverWithin).status == .inconclusive)
     }
 
@@ -273,7 +273,7 @@ import Verdicts
             run.key(.vacant, at: 20)
             run.key(of: "app1", at: 41)
         }
-        run.held.takeoverWithin = Run.time(8)
+        run.expectations.takeoverWithin = Run.time(8)
         #expect(try run.result(.takeoverWithin).status == (loses ? .violated : .holds))
     }
 
@@ -301,7 +301,7 @@ import Verdicts
         var run = Run()
         run.key(of: "app1", at: 1, lease: nil)
         try run.fault("kill app1", on: ["app1"], fault...95)
-        run.held.exitStatus = 1
+        run.expectations.exitStatus = 1
         run.add(.exited, "app2", at: 96)
         if triesProgress {
             let progress = ProgressEvent(members: ["n1"], needsOnlyOne: true, watches: [])
@@ -382,7 +382,7 @@ import Verdicts
     @Test func `a stopped program needs another check or a declaration`() throws {
         var run = Run(watches: false)
         #expect(try run.result(.exitStatus).status == .inconclusive)
-        run.held.serviceInstances = ["app1", "app2"]
+        run.expectations.serviceInstances = ["app1", "app2"]
         #expect(try run.result(.exitStatus).status == .holds)
     }
 

@@ -98,8 +98,8 @@ struct TimedRun {
     func result(_ limit: String) throws -> ExpectationResult {
         var history = self.history
         history.header.append(.init("expected", limit))
-        let held = try #require(Expectations.recorded(in: history)).expectations
-        let results = RunEvaluation(of: history, held: held, effort: .brief).results
+        let limits = try #require(Expectations.recorded(in: history)).expectations
+        let results = RunEvaluation(of: history, against: limits, effort: .brief).results
         return try #require(results.first { limit.hasPrefix("\($0.name)=") })
     }
 }

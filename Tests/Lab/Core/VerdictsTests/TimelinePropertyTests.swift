@@ -28,8 +28,8 @@ import Verdicts
     ) throws -> RunEvaluation {
         var history = run.history
         history.header.append(.init("expected", limits))
-        let held = try #require(Expectations.recorded(in: history)).expectations
-        return RunEvaluation(of: history, held: held, unknown: unknown, effort: .brief)
+        let limits = try #require(Expectations.recorded(in: history)).expectations
+        return RunEvaluation(of: history, against: limits, unknown: unknown, effort: .brief)
     }
 
     private func figures(of analysis: RunAnalysis) -> [Bounds] {

@@ -214,7 +214,7 @@ import Verdicts
             var expectations = Expectations()
             expectations.linearizable = false
             expectations.failedRequests = FailureLimit(limit)
-            let evaluation = RunEvaluation(of: run.history, held: expectations)
+            let evaluation = RunEvaluation(of: run.history, against: expectations)
             #expect(evaluation.results.first { $0.name == .failedRequests }?.status == status)
             #expect(evaluation.caveats.map(\.kind) == [.delayedStart])
             let advisesFewerFiles = evaluation.remarks.contains { $0.hasSuffix("fewer files.") }
@@ -246,7 +246,7 @@ import Verdicts
             var expectations = Expectations()
             expectations.linearizable = false
             expectations.failedRequests = FailureLimit(limit)
-            let evaluation = RunEvaluation(of: run.history, held: expectations)
+            let evaluation = RunEvaluation(of: run.history, against: expectations)
             #expect(evaluation.results.first { $0.name == .failedRequests }?.status == status)
             #expect(evaluation.caveats.map(\.kind).contains(.shortenedSteps) == isShortened)
         }
@@ -263,7 +263,7 @@ import Verdicts
         var expectations = Expectations()
         expectations.linearizable = false
         expectations.failedRequests = FailureLimit("3%")
-        let evaluation = RunEvaluation(of: run.history, held: expectations)
+        let evaluation = RunEvaluation(of: run.history, against: expectations)
         #expect(evaluation.results.first { $0.name == .failedRequests }?.status == status)
         #expect(evaluation.caveats.map(\.kind).contains(.shortenedSteps) == (status != .holds))
     }

@@ -8,7 +8,7 @@ import Verdicts
     private func doubts(of history: History) -> [Undecided] {
         var expectations = Expectations()
         (expectations.linearizable, expectations.progress) = (false, true)
-        return RunEvaluation(of: history, held: expectations).undecided
+        return RunEvaluation(of: history, against: expectations).undecided
     }
 
     /// Records a request after all others.
@@ -108,7 +108,7 @@ import Verdicts
         self.send(History.retryLabel, write, isServed: true, in: &history)
         var expectations = Expectations()
         (expectations.linearizable, expectations.progress) = (false, true)
-        let results = RunEvaluation(of: history, held: expectations).results
+        let results = RunEvaluation(of: history, against: expectations).results
         #expect(results.first { $0.name == .progress }?.status == .holds)
     }
 

@@ -43,9 +43,9 @@ import Verdicts
     private func verdict(
         _ run: LiveRunState,
         _ history: History,
-        _ held: Expectations? = nil
+        _ limits: Expectations? = nil
     ) -> String {
-        let tile = BoardTile.verdict(of: run.snapshot, history, heldTo: held)
+        let tile = BoardTile.verdict(of: run.snapshot, history, against: limits)
         return "\(tile.tone?.rawValue ?? "plain"): \(tile.title), \(tile.detail)"
     }
 
@@ -72,12 +72,12 @@ import Verdicts
     @Test func `a run is not green with unchecked limits or an ineffective fault`() {
         let (run, history) = (LiveRunState(), self.history([(0, 10)]))
         run.checked(until: .max)
-        var held = Expectations()
-        #expect(self.verdict(run, history, held).hasPrefix("holds"))
-        held.writeOutage = 1
-        #expect(self.verdict(run, history, held).hasPrefix("plain: No violation so far"))
+        var limits = Expectations()
+        #expect(self.verdict(run, history, limits).hasPrefix("holds"))
+        limits.writeOutage = 1
+        #expect(self.verdict(run, history, limits).hasPrefix("plain: No violation so far"))
         run.fault(FaultRecord(id: 1, fault: .ring, requestedStart: 0, outcome: .ineffective))
-        #expect(self.verdict(run, history, held).hasSuffix("The fault ring did not take effect."))
+        #expect(self.verdict(run, history, limits).hasSuffix("The fault ring did not take effect."))
     }
 
     @Test func `responses after the end of a cluster are not held against it`() {
@@ -87,7 +87,7 @@ import Verdicts
         )
         func findings(until time: Int64) -> [Violation] {
             let known = history.asKnown(at: time * Self.millisecond)
-            return RunEvaluation(of: known, held: .undeclared, effort: .brief).outcome.violations
+            return RunEvaluation(of: known, against: .undeclared, effort: .brief).outcome.violations
         }
         #expect(findings(until: 50).isEmpty)
         #expect(!findings(until: 60).isEmpty)
@@ -95,9 +95,9 @@ import Verdicts
 
     @Test(arguments: [false, true])
     func `operations count as checked only if their order was`(isLinearizable: Bool) {
-        var held = Expectations.undeclared
-        held.linearizable = isLinearizable
-        var check = OnlineCheck(held: held)
+        var limits = Expectations.undeclared
+        limits.linearizable = isLinearizable
+        var check = OnlineCheck(against: limits)
         #expect(check.checkOrder(self.history([(0, 10), (20, 30)])) == nil)
         #expect(check.orderedCount == (isLinearizable ? 2 : 0))
     }

@@ -115,7 +115,8 @@ struct AssessedRun {
         }
         history.events.sort { $0.time < $1.time }
         let hasRestore = !history.events(of: RestoreEvent.self).isEmpty
-        let restores = hasRestore ? RunEvaluation(of: history, held: Expectations()).restores : []
+        let restores =
+            hasRestore ? RunEvaluation(of: history, against: Expectations()).restores : []
         return RunReport(
             RunEvaluation(
                 analysis: RunAnalysis(of: history),

@@ -39,7 +39,7 @@ struct CounterModel: ValueModel {
 
     func check(
         _ analysis: RunAnalysis,
-        held _: Expectations,
+        against _: Expectations,
         effort _: RunEvaluation.Effort
     ) -> DataCheck {
         let history = analysis.history

@@ -46,7 +46,7 @@ import Workloads
         )
         return RunEvaluation(
             of: history,
-            held: RunRecord(ofFile: history).expectations,
+            against: RunRecord(ofFile: history).expectations,
             model: self.model
         )
     }

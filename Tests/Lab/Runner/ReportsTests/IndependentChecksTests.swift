@@ -40,7 +40,7 @@ import Verdicts
             }
             let hasLoss = [.lostWrite, .crashesAndLoss].contains(self)
             let history = SmallRun.report(hasLoss ? .violated : .holds).history
-            return RunEvaluation(of: history, held: expectations, known: known)
+            return RunEvaluation(of: history, against: expectations, known: known)
         }
     }
 

@@ -49,7 +49,7 @@ import Verdicts
         history.header = HeaderKey.fields([.substituteStore: "yes"])
         var details = RunDetails()
         details.store = "tern 3.6.14"
-        let report = RunReport(RunEvaluation(of: history, held: .undeclared), details: details)
+        let report = RunReport(RunEvaluation(of: history, against: .undeclared), details: details)
         let text = report.text(as: .junit)
         #expect(text.contains(">\(Caveat.substituteStore.sentence)</skipped>"))
         #expect(text.contains("name=\"store\" value=\"ternd (as etcd 3.6.14)\""))

@@ -25,7 +25,7 @@ struct OperationsRun {
         run.history.events.sort { $0.time < $1.time }
         var details = RunDetails()
         details.lab = "tern 0.1.0"
-        return RunReport(RunEvaluation(of: run.history, held: .undeclared), details: details)
+        return RunReport(RunEvaluation(of: run.history, against: .undeclared), details: details)
     }
 
     private mutating func changeMembers() {

@@ -23,7 +23,7 @@ import Verdicts
             var history = SmallRun.history()
             history.header = HeaderKey.fields([.program: "./service"])
             history.events.append(ProgramEvent(kind, of: "app1", at: 0, text: "x").event(at: 0))
-            let evaluation = RunEvaluation(of: history, held: .undeclared)
+            let evaluation = RunEvaluation(of: history, against: .undeclared)
             #expect(evaluation.results.contains { $0.name == .takeovers } == (kind == .act))
             let text = RunReport(evaluation, details: RunDetails()).text(as: .junit)
             return text.matches(of: /<testcase .*? name="(.*?)"/).map { String($0.1) }.sorted()

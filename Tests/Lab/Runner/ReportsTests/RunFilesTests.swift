@@ -14,13 +14,13 @@ import Verdicts
     }
 
     @Test func `a run is judged again from its history, whatever was said of it`() throws {
-        try self.lay(out: SmallRun.report(.holds), held: Self.promises)
+        try self.lay(out: SmallRun.report(.holds), against: Self.promises)
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.status == .holds, "\(report.sentence)")
         #expect(report.expectations.map(\.name) == [.linearizable, .writeOutage, .agreement])
         try self.write("verdict.json", report.text(as: .json))
 
-        try self.lay(out: SmallRun.report(.violated), held: Self.promises)
+        try self.lay(out: SmallRun.report(.violated), against: Self.promises)
         let changed = try RunFiles(path: self.directory.path).report()
         #expect(changed.status == .violated)
         #expect(changed.outcome.violations.first?.name == "lost-write")
@@ -195,8 +195,8 @@ import Verdicts
         return expectations
     }
 
-    private func lay(out report: RunReport, held: Expectations) throws {
-        try self.lay(out: report, header: [held.field])
+    private func lay(out report: RunReport, against expectations: Expectations) throws {
+        try self.lay(out: report, header: [expectations.field])
     }
 
     private func lay(out report: RunReport, header: [LabEvent.Field] = []) throws {

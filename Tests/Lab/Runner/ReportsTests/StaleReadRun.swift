@@ -14,7 +14,7 @@ enum StaleReadRun {
         var details = RunDetails()
         details.store = "tern 3.6.14"
         details.lab = "Tern 0.1.0"
-        return RunReport(RunEvaluation(of: history, held: expectations), details: details)
+        return RunReport(RunEvaluation(of: history, against: expectations), details: details)
     }
 
     static func history(isStale: Bool = true) -> History {

@@ -28,8 +28,8 @@ import Verdicts
                 && history.watchEvents.count > 10
         )
 
-        let held = try #require(Expectations.recorded(in: history)).expectations
-        #expect(held.apiReads && !history.events(of: APIReadEvent.self).isEmpty)
+        let limits = try #require(Expectations.recorded(in: history)).expectations
+        #expect(limits.apiReads && !history.events(of: APIReadEvent.self).isEmpty)
 
         let read = try #require(
             answered.last {
@@ -39,6 +39,6 @@ import Verdicts
         )
         history.keyValues[history.results[read.results.lowerBound].keyValues.lowerBound]
             .modRevision -= 1
-        #expect(RunEvaluation(of: history, held: held).status == .violated)
+        #expect(RunEvaluation(of: history, against: limits).status == .violated)
     }
 }

@@ -62,7 +62,10 @@ import Verdicts
             let answer = TransactionAnswer(revision: Int64(index + 2), term: 0, results: [.init()])
             history.complete(id, with: answer, at: index == 2 ? 8_030_000_000 : time + 1)
         }
-        let report = RunReport(RunEvaluation(of: history, held: .undeclared), details: RunDetails())
+        let report = RunReport(
+            RunEvaluation(of: history, against: .undeclared),
+            details: RunDetails()
+        )
         let text = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).short
         return text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
     }
@@ -92,7 +95,7 @@ import Verdicts
         details.rerunCommand = "tern run quick --seed 7"
         details.store = "etcd 3.5.16"
         let report = RunReport(
-            RunEvaluation(of: self.history, held: expectations),
+            RunEvaluation(of: self.history, against: expectations),
             details: details
         )
         let text = RunOutcomeText(report, directory: RunDirectory(existing: "/runs/x")).short

@@ -69,7 +69,7 @@ import Workloads
         let temporary = try TemporaryDirectory()
         let path = "\(temporary.path)/history.jsonl"
         try Files.writeAtomically(Self.file(of: history), to: path)
-        var sweeper = RunSweeper(path: path, held: .undeclared)
+        var sweeper = RunSweeper(path: path, against: .undeclared)
         let finding = try await sweeper.run()
         #expect(finding?.name == (kind == .watch ? "watch-unique" : "lease-early-expiry"))
         withExtendedLifetime(temporary) {}
@@ -98,7 +98,7 @@ import Workloads
         let path = "\(temporary.path)/history.jsonl"
         try Files.writeAtomically(Array(start.utf8), to: path)
         let restore = try Fault(parsing: "restore backup.db")
-        var sweeper = RunSweeper(path: path, held: .undeclared) { history in
+        var sweeper = RunSweeper(path: path, against: .undeclared) { history in
             if Files.size(path) == start.utf8.count,
                 let descriptor = try? Files.openForAppending(path)
             {
@@ -116,7 +116,7 @@ import Workloads
         let result = Self.simulate(kind, SwarmOptions(drawnFrom: 3))
         try #require(result.violation == nil)
         let file = Self.file(of: result.history)
-        var check = OnlineCheck(held: result.expectations)
+        var check = OnlineCheck(against: result.expectations)
         var reader = HistoryReader()
         let step = file.count / 25
         for start in stride(from: 0, to: file.count, by: step) {
@@ -130,7 +130,7 @@ import Workloads
         var history = Self.simulate(.lease, SwarmOptions(calm: 1)).history
         try Self.repeatEvent(in: &history)
         Self.prolongLeases(in: &history)
-        let evaluation = RunEvaluation(of: history, held: .undeclared)
+        let evaluation = RunEvaluation(of: history, against: .undeclared)
         let text = evaluation.result.lines.joined(separator: "\n")
         #expect(evaluation.outcome.violations.count >= 2)
         for finding in evaluation.outcome.violations {

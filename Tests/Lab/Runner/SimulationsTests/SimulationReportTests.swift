@@ -93,7 +93,7 @@ import Verdicts
         var result = Simulation.run(Self.options { _ in })
         #expect(result.status == .holds)
         result.history.events.append(Undecided(.environment, "It rained.").event(at: result.time))
-        result.evaluation = RunEvaluation(of: result.history, held: result.expectations)
+        result.evaluation = RunEvaluation(of: result.history, against: result.expectations)
         #expect(result.status == .inconclusive)
         #expect(SimulationText.report(result).hasSuffix("\n  It rained."))
         let directory = try TemporaryDirectory()

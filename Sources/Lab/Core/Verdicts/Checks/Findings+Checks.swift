@@ -10,12 +10,12 @@ extension Findings {
     /// Those of a later group read the findings of the earlier ones.
     init(
         of analysis: RunAnalysis,
-        held expectations: Expectations,
+        against expectations: Expectations,
         model: any DataModel,
         data: DataCheck,
         known: CheckOutcome
     ) {
-        let operations = OperationReview(data, in: analysis, held: expectations)
+        let operations = OperationReview(data, in: analysis, against: expectations)
         let digests = DigestComparison(of: analysis.history)
         let results = expectations.results(
             of: data,

@@ -12,8 +12,8 @@ struct OperationReview {
     private let excuse: Undecided?
     private let checkNames: [CheckName]
 
-    init(_ data: DataCheck, in analysis: RunAnalysis, held expectations: Expectations) {
-        let found = data.results.outcome(held: expectations)
+    init(_ data: DataCheck, in analysis: RunAnalysis, against expectations: Expectations) {
+        let found = data.results.outcome(against: expectations)
         let discarded = DiscardedData(in: analysis)
         let excuse = discarded?.doubt(about: found.violations)
         let violations = excuse == nil ? found.violations : []

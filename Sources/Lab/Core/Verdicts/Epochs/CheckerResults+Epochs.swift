@@ -12,11 +12,11 @@ extension CheckerResults {
     /// A violation is reported only if it exists under every placement.
     static func search(
         _ likely: PlacedHistory,
-        held expectations: Expectations,
+        against expectations: Expectations,
         effort: RunEvaluation.Effort
     ) -> (results: CheckerResults, placed: PlacedHistory) {
         func check(_ placed: PlacedHistory) -> CheckerResults {
-            CheckerResults(epochsOf: placed, held: expectations, effort: effort)
+            CheckerResults(epochsOf: placed, against: expectations, effort: effort)
         }
         let placement = likely.placement
         // An unknown epoch has no checkable start, so no placement across its start is reliable.
@@ -48,8 +48,11 @@ extension CheckerResults {
     }
 
     /// Checks each epoch whose initial state is known, and combines the results.
-    init(epochsOf run: PlacedHistory, held expectations: Expectations, effort: RunEvaluation.Effort)
-    {
+    init(
+        epochsOf run: PlacedHistory,
+        against expectations: Expectations,
+        effort: RunEvaluation.Effort
+    ) {
         self.init(sweep: Self.counts(of: run.history))
         self.undecided = run.epochs.doubts.map { Undecided(.restore, $0) }
         for index in run.epochs.all.indices where run.epochs.isKnown(index) {
@@ -57,7 +60,7 @@ extension CheckerResults {
             let epoch = EpochHistory(index, of: run, leases: leases)
             let results = CheckerResults(
                 of: epoch.history,
-                held: expectations,
+                against: expectations,
                 leases: leases,
                 effort: effort
             )

@@ -17,7 +17,7 @@ extension ExpectationResult {
 
         package init() {}
 
-        init(of analysis: RunAnalysis, held expectations: Expectations, hasLostWrites: Bool) {
+        init(of analysis: RunAnalysis, against expectations: Expectations, hasLostWrites: Bool) {
             self.hasLostWrites = hasLostWrites
             self.isOfSystem = !analysis.history.hasEtcdAPI
             self.allowsStaleReads = expectations.serializableReadsMayBeStale

@@ -26,7 +26,7 @@ struct AppendModel: ValueModel {
 
     func check(
         _ analysis: RunAnalysis,
-        held expectations: Expectations,
+        against expectations: Expectations,
         effort _: RunEvaluation.Effort
     ) -> DataCheck {
         let history = analysis.history

@@ -28,7 +28,7 @@ package protocol DataModel: Sendable {
 
     func check(
         _ analysis: RunAnalysis,
-        held expectations: Expectations,
+        against expectations: Expectations,
         effort: RunEvaluation.Effort
     ) -> DataCheck
 }

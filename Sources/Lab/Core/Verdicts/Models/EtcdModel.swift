@@ -30,7 +30,7 @@ struct EtcdModel: DataModel {
 
     func check(
         _ analysis: RunAnalysis,
-        held expectations: Expectations,
+        against expectations: Expectations,
         effort: RunEvaluation.Effort
     ) -> DataCheck {
         var check: DataCheck
@@ -38,7 +38,7 @@ struct EtcdModel: DataModel {
             let likely = PlacedHistory(analysis.history, analysis.epochs)
             let (results, placed) = CheckerResults.search(
                 likely,
-                held: expectations,
+                against: expectations,
                 effort: effort
             )
             check = DataCheck(
@@ -49,7 +49,7 @@ struct EtcdModel: DataModel {
             let leases = LeaseOptions(expectations, of: analysis.history)
             let results = CheckerResults(
                 of: analysis.history,
-                held: expectations,
+                against: expectations,
                 leases: leases,
                 effort: effort
             )

@@ -17,7 +17,7 @@ struct RegisterModel: ValueModel {
 
     func check(
         _ analysis: RunAnalysis,
-        held _: Expectations,
+        against _: Expectations,
         effort _: RunEvaluation.Effort
     ) -> DataCheck {
         let history = analysis.history

@@ -12,7 +12,7 @@ struct SetModel: ValueModel {
 
     func check(
         _ analysis: RunAnalysis,
-        held expectations: Expectations,
+        against expectations: Expectations,
         effort _: RunEvaluation.Effort
     ) -> DataCheck {
         // Another tool's history marks no read as final.

@@ -15,7 +15,7 @@ struct OwnModel: ValueModel {
 
     func check(
         _ analysis: RunAnalysis,
-        held _: Expectations,
+        against _: Expectations,
         effort _: RunEvaluation.Effort
     ) -> DataCheck {
         let history = analysis.history

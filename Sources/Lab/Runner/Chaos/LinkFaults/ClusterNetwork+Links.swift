@@ -108,7 +108,7 @@ extension ClusterNetwork: PacketNetwork {
 
     private func endpoint(of end: LinkEnd) throws -> LossProbe.Endpoint? {
         guard let host = self.rules.addresses(inNamespaceOf: end).first,
-            let address = SocketEnd(resolving: host, port: 0)
+            let address = IPSocketAddress(resolving: host, port: 0)
         else { return nil }
         return (try self.namespace(of: self.rules.member(end)), address)
     }

@@ -4,7 +4,7 @@ import Platform
 
 /// Measures the packet loss in one direction of a link with UDP datagrams, which are never retransmitted.
 struct LossProbe {
-    typealias Endpoint = (namespace: NetworkNamespace, address: SocketEnd)
+    typealias Endpoint = (namespace: NetworkNamespace, address: IPSocketAddress)
 
     /// The number of datagrams to send: enough to lose 50 on average.
     let count: Int
@@ -70,12 +70,12 @@ struct LossProbe {
     }
 
     /// Opens a socket of this type on a free port, and returns it with its address.
-    static func open(_ type: Int32, at endpoint: Endpoint) throws -> (Int32, SocketEnd) {
+    static func open(_ type: Int32, at endpoint: Endpoint) throws -> (Int32, IPSocketAddress) {
         try endpoint.namespace.enter {
             let descriptor = socket(AF_INET, type | Int32(SOCK_CLOEXEC.rawValue), 0)
             guard descriptor >= 0 else { throw PlatformError("opening", "a socket") }
             guard endpoint.address.withAddress({ bind(descriptor, $0, $1) }) == 0,
-                let address = SocketEnd({ getsockname(descriptor, $0, &$1) })
+                let address = IPSocketAddress({ getsockname(descriptor, $0, &$1) })
             else {
                 defer { close(descriptor) }
                 throw PlatformError("binding", "\(endpoint.address)")

@@ -8,7 +8,7 @@ extension LinkFabric {
     private static let patience: Int64 = 2_000_000_000
 
     /// Finds out who dialled an accepted connection to `target`, and lets its bytes flow.
-    func identify(_ connection: ProxiedConnection, _ target: SocketEnd, _ kind: ProxyKind) {
+    func identify(_ connection: ProxiedConnection, _ target: IPSocketAddress, _ kind: ProxyKind) {
         if let probe = self.probe(at: connection.origin) {
             self.probes[connection.origin.port]?.connection = connection
             self.attribute(connection, to: probe)
@@ -21,13 +21,14 @@ extension LinkFabric {
 
     /// The client that dials from an address: 127.1.0.N is cN; the two last bytes leave room for
     /// 65,535 of them.
-    private static func client(at end: SocketEnd) -> LinkEnd {
+    private static func client(at end: IPSocketAddress) -> LinkEnd {
         guard end.isIPv4, end.host[0] == 127, end.host[1] == 1 else { return .clients }
         let number = Int(end.host[2]) << 8 | Int(end.host[3])
         return number == 0 ? .clients : .client(number)
     }
 
-    private func findMember(behind connection: ProxiedConnection, to target: SocketEnd) async {
+    private func findMember(behind connection: ProxiedConnection, to target: IPSocketAddress) async
+    {
         let deadline = MonotonicClock.now() + Self.patience
         var asked: [UnitInvocation]?
         while !connection.diallerSide.hasFailed, MonotonicClock.now() < deadline {

@@ -80,10 +80,10 @@ extension LinkFabric {
     /// Asks a member for its version directly, past every proxy.
     package func ask(_ member: FabricMember, limit: Duration) async -> VersionAnswer {
         let address = member.serves
-        guard let target = SocketEnd(resolving: address.host, port: address.port) else {
+        guard let target = IPSocketAddress(resolving: address.host, port: address.port) else {
             return VersionAnswer()
         }
-        let anyAddress = SocketEnd(host: target.host.map { _ in 0 }, port: 0)
+        let anyAddress = IPSocketAddress(host: target.host.map { _ in 0 }, port: 0)
         return await VersionProbe.ask(
             target,
             from: anyAddress,
@@ -95,16 +95,16 @@ extension LinkFabric {
     /// As whom a connection is meant that was dialled by a probe; nil for everybody else's.
     ///
     /// A client on 127.1.0.N may by chance have the same port as a probe on 127.0.0.1.
-    func probe(at end: SocketEnd) -> LinkEnd? {
+    func probe(at end: IPSocketAddress) -> LinkEnd? {
         end.isProbeHost ? self.probes[end.port]?.end : nil
     }
 }
 
-extension SocketEnd {
+extension IPSocketAddress {
     /// Where probes of `target` dial from.
-    static func loopback(like target: SocketEnd) -> SocketEnd {
+    static func loopback(like target: IPSocketAddress) -> IPSocketAddress {
         let host = target.isIPv4 ? [127, 0, 0, 1] : [UInt8](repeating: 0, count: 15) + [1]
-        return SocketEnd(host: host, port: 0)
+        return IPSocketAddress(host: host, port: 0)
     }
 
     var isProbeHost: Bool { self.host == Self.loopback(like: self).host }

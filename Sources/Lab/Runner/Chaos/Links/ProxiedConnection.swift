@@ -8,8 +8,8 @@ final class ProxiedConnection {
     let id: UInt64
     /// The member whose listener was dialled.
     let listener: String
-    let origin: SocketEnd
-    private let target: SocketEnd
+    let origin: IPSocketAddress
+    private let target: IPSocketAddress
     let fabric: LinkFabric
 
     private(set) lazy var diallerSide = ConnectionSide(self)
@@ -38,7 +38,7 @@ final class ProxiedConnection {
     init(
         id: UInt64,
         _ socket: TCPSocket,
-        from origin: SocketEnd,
+        from origin: IPSocketAddress,
         at proxy: Proxy,
         fabric: LinkFabric
     ) {

@@ -17,9 +17,9 @@ final class Proxy: SocketUser {
     let member: String
     let kind: ProxyKind
     /// Where the proxy listens.
-    let address: SocketEnd
+    let address: IPSocketAddress
     /// Where the member does.
-    let target: SocketEnd
+    let target: IPSocketAddress
     /// What a probe of the member speaks; the proxy itself carries bytes.
     let tls: TLSContext?
     private let dropsHandshakes: Bool
@@ -54,8 +54,8 @@ final class Proxy: SocketUser {
     private static func resolve(
         _ address: LinkAddress,
         for operation: String
-    ) throws(ChaosError) -> SocketEnd {
-        guard let end = SocketEnd(resolving: address.host, port: address.port) else {
+    ) throws(ChaosError) -> IPSocketAddress {
+        guard let end = IPSocketAddress(resolving: address.host, port: address.port) else {
             throw ChaosError(.failed, operation, "cannot resolve \(address.host)")
         }
         return end

@@ -44,8 +44,8 @@ final class VersionProbe: SocketUser {
     ///   - traffic: Says what the connection has carried, before it ends.
     /// - Returns: How far it came, and in what time.
     static func ask(
-        _ target: SocketEnd,
-        from source: SocketEnd? = nil,
+        _ target: IPSocketAddress,
+        from source: IPSocketAddress? = nil,
         in namespace: NetworkNamespace? = nil,
         tls: TLSContext?,
         padding: Int = 0,

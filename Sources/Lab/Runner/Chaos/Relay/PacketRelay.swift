@@ -197,7 +197,7 @@ final class PacketRelay: SocketUser {
     }
 
     private func end(at address: [UInt8]) -> LinkEnd? {
-        let text = SocketEnd(host: address, port: 0).hostText
+        let text = IPSocketAddress(host: address, port: 0).hostText
         let number = Int(address[2]) * 256 + Int(address[3])
         return text == NamespaceAddress.client(number) ? .client(number) : self.ends[text]
     }

@@ -20,7 +20,7 @@ struct TransitProbe {
     private struct Ends {
         let sender: Int32
         let receiver: Int32
-        let address: SocketEnd
+        let address: IPSocketAddress
         let start = ContinuousClock.now
 
         func send(_ bytes: [UInt8]) throws {

@@ -9,7 +9,7 @@ package import Platform
 package enum SocketTable {
     /// The inode by which /proc/PID/fd names a connection's socket at `local`; nil when no process
     /// holds one.
-    package static func inode(at local: SocketEnd, to remote: SocketEnd) -> UInt64? {
+    package static func inode(at local: IPSocketAddress, to remote: IPSocketAddress) -> UInt64? {
         var question = tern_socket_question()
         question.family = UInt8(local.family)
         question.local_port = UInt16(truncatingIfNeeded: local.port)

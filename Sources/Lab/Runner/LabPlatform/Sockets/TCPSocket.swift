@@ -31,7 +31,7 @@ package final class TCPSocket {
 
     private init(_ descriptor: Int32) { self.descriptor = descriptor }
 
-    private init(_ operation: String, _ end: SocketEnd) throws(PlatformError) {
+    private init(_ operation: String, _ end: IPSocketAddress) throws(PlatformError) {
         let kind = SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue
         self.descriptor = socket(end.family, Int32(kind), 0)
         guard self.descriptor >= 0 else { throw PlatformError(operation, "\(end)") }
@@ -40,7 +40,7 @@ package final class TCPSocket {
     /// Takes an address without listening there: it stays ours while nobody is to be reached.
     ///
     /// Linux lets a listener share it, as both allow reuse.
-    package static func hold(_ end: SocketEnd) throws(PlatformError) -> TCPSocket {
+    package static func hold(_ end: IPSocketAddress) throws(PlatformError) -> TCPSocket {
         let made = try TCPSocket("binding", end)
         made.set(SOL_SOCKET, SO_REUSEADDR, 1)
         guard end.withAddress({ bind(made.descriptor, $0, $1) == 0 }) else {
@@ -52,7 +52,7 @@ package final class TCPSocket {
     /// Accepts connections at an address; while one of them is not read, the kernel takes in
     /// `receiveBuffer` bytes for it.
     package static func listen(
-        at end: SocketEnd,
+        at end: IPSocketAddress,
         receiveBuffer: Int32
     ) throws(PlatformError) -> TCPSocket {
         let made = try Self.hold(end)
@@ -71,7 +71,7 @@ package final class TCPSocket {
     }
 
     /// Closes a socket that came to nothing, and says why it did.
-    private func abandoned(_ operation: String, _ end: SocketEnd) -> PlatformError {
+    private func abandoned(_ operation: String, _ end: IPSocketAddress) -> PlatformError {
         let error = PlatformError(operation, "\(end)")
         self.close()
         return error
@@ -82,10 +82,10 @@ package final class TCPSocket {
     /// Without a `source` the system chooses one. `bound` is told the socket's own end before the first
     /// packet leaves.
     package static func dial(
-        _ end: SocketEnd,
-        from source: SocketEnd? = nil,
+        _ end: IPSocketAddress,
+        from source: IPSocketAddress? = nil,
         receiveBuffer: Int32,
-        bound: (SocketEnd) -> Void = { _ in }
+        bound: (IPSocketAddress) -> Void = { _ in }
     ) throws(PlatformError) -> TCPSocket {
         let made = try TCPSocket("dialling", end)
         made.set(SOL_SOCKET, SO_RCVBUF, receiveBuffer)
@@ -126,9 +126,13 @@ package final class TCPSocket {
         setsockopt(self.descriptor, level, name, &value, socklen_t(MemoryLayout<Int32>.size))
     }
 
-    package var local: SocketEnd? { SocketEnd { getsockname(self.descriptor, $0, &$1) } }
+    package var local: IPSocketAddress? {
+        IPSocketAddress { getsockname(self.descriptor, $0, &$1) }
+    }
 
-    package var remote: SocketEnd? { SocketEnd { getpeername(self.descriptor, $0, &$1) } }
+    package var remote: IPSocketAddress? {
+        IPSocketAddress { getpeername(self.descriptor, $0, &$1) }
+    }
 
     /// Whether the connection has died, though it may still hold bytes that came before.
     package var hasFailed: Bool {

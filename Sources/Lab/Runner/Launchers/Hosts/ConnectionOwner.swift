@@ -20,8 +20,8 @@ package final class ConnectionOwner: Sendable {
     @concurrent
     package func member(
         among processes: [(name: String, invocation: UnitInvocation)],
-        dialling target: SocketEnd,
-        from source: SocketEnd
+        dialling target: IPSocketAddress,
+        from source: IPSocketAddress
     ) async -> String? {
         guard let inode = SocketTable.inode(at: source, to: target) else { return nil }
         let wanted = "socket:[\(inode)]"

@@ -58,13 +58,17 @@ package struct RunRecord: Sendable {
     }
 
     package func evaluation() -> RunEvaluation {
-        let evaluation = RunEvaluation(of: self.history, held: self.expectations, known: self.known)
+        let evaluation = RunEvaluation(
+            of: self.history,
+            against: self.expectations,
+            known: self.known
+        )
         // The oldest files have only the sentences of their doubts, some of which are found again.
         let found = evaluation.undecided.filter { $0.reason != .unspecified }.map(\.sentence)
         var known = self.known
         known.undecided.removeAll { $0.reason == .unspecified && found.contains($0.sentence) }
         guard known != self.known else { return evaluation }
-        return RunEvaluation(of: self.history, held: self.expectations, known: known)
+        return RunEvaluation(of: self.history, against: self.expectations, known: known)
     }
 }
 

@@ -16,7 +16,7 @@ extension ExperimentGenerator {
     mutating func experiment(
         on cluster: ResolvedCluster,
         file: String,
-        heldTo promises: Promises,
+        against promises: Promises,
         damagesDisks: Bool
     ) throws -> Experiment {
         var experiment = self.blankExperiment(file: file)

@@ -312,7 +312,7 @@ package struct Explorer: Sendable {
         }
         guard sample.verdict == .inconclusive, sample.isOverdue != true, expectations != recorded
         else { return }
-        let lenient = RunEvaluation(of: history, held: expectations)
+        let lenient = RunEvaluation(of: history, against: expectations)
         (sample.verdict, sample.sentence) = (lenient.status, lenient.sentence)
     }
 

@@ -167,7 +167,7 @@ package struct SearchSpace: Sendable {
             try generator.experiment(
                 on: cluster,
                 file: file,
-                heldTo: promises,
+                against: promises,
                 damagesDisks: damagesDisks
             )
         }

@@ -244,7 +244,7 @@ package final class RunSession: Sendable {
         if self.experiment.isAudited {
             (expectations.watch, expectations.lease, expectations.users) = (false, false, false)
         }
-        var sweeper = RunSweeper(path: self.directory.history, held: expectations) {
+        var sweeper = RunSweeper(path: self.directory.history, against: expectations) {
             history in
             let begun = try await supervisor?.faults().map(\.fault) ?? []
             return history.hasEvents(of: begun) ? history : nil

@@ -25,7 +25,7 @@ package struct RunSweeper: Sendable {
     /// With `isOnlyCheck` no verdict follows, so the whole history is judged as often as its cost allows.
     package init(
         path: String,
-        held expectations: Expectations,
+        against expectations: Expectations,
         isOnlyCheck: Bool = false,
         confirmed: @escaping Confirmation = { $0 }
     ) {
@@ -33,7 +33,7 @@ package struct RunSweeper: Sendable {
         self.isOnlyCheck = isOnlyCheck
         self.confirmed = confirmed
         self.tail = HistoryTail(path: path)
-        self.check = OnlineCheck(held: expectations)
+        self.check = OnlineCheck(against: expectations)
     }
 
     /// Checks until there is a confirmed violation; nil when the task is cancelled first.
@@ -64,7 +64,7 @@ package struct RunSweeper: Sendable {
             }
             if let violation {
                 if try await self.confirmed(history) != nil { return violation }
-                self.check = OnlineCheck(held: self.expectations)
+                self.check = OnlineCheck(against: self.expectations)
             } else if checkedCount > 0 {
                 await passed(history.operations[checkedCount - 1].call, self.doubt)
             }

@@ -70,9 +70,9 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
     /// Begin a read-only session: log in for requests that change nothing; answered by `done`.
-    case beginLook(login: [String: String])
+    case beginReadOnlySession(login: [String: String])
     /// End a read-only session; answered by `done` if the supervisor has ended too, because it has served nothing else.
-    case endLook
+    case endReadOnlySession
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
     case down(isOrderly: Bool)
 }

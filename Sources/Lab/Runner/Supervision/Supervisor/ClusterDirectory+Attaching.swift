@@ -42,7 +42,7 @@ extension ClusterDirectory {
     package func withReadOnlySession<Value>(
         _ body: (ControlClient) async throws -> Value
     ) async throws -> Value {
-        let client = try await self.client(after: .beginLook(login: SSHLogin.own))
+        let client = try await self.client(after: .beginReadOnlySession(login: SSHLogin.own))
         let supervision = self.supervision()
         do {
             let value = try await body(client)
@@ -56,7 +56,7 @@ extension ClusterDirectory {
 
     private func endReadOnlySession(at supervision: Supervision) async {
         guard self.isInstalled, case .running(let record) = supervision, record.supervisor.isAlive,
-            (try? await self.client.send(.endLook)) != nil
+            (try? await self.client.send(.endReadOnlySession)) != nil
         else { return }
         await pollUntil(within: .seconds(2), every: .milliseconds(5)) { !record.supervisor.isAlive }
     }

@@ -416,10 +416,11 @@ extension Supervisor {
             try await ServiceAdmin(admin: self.admin).checkCatchUp(of: name)
         case .lostHosts(let hosts): try await self.noteLostHosts(hosts)
         case .login(let variables): try await self.logIn(with: variables, isReadOnly: false)
-        case .beginLook(let variables): try await self.logIn(with: variables, isReadOnly: true)
+        case .beginReadOnlySession(let variables):
+            try await self.logIn(with: variables, isReadOnly: true)
         case .resume:
             try await self.finishPendingOperation()
-        case .events, .down, .endLook:
+        case .events, .down, .endReadOnlySession:
             preconditionFailure("the connection answers \(request) itself")
         }
         return .done

@@ -112,7 +112,7 @@ package struct SupervisorMain: Sendable {
                 for await event in supervisor.events.listen(buffering: 2 * Service.linesMax) {
                     try await answer(.event(event))
                 }
-            case .endLook:
+            case .endReadOnlySession:
                 guard await supervisor.endReadOnlySession() else {
                     return try await answer(.refused(sentence: "it is in use", exitCode: 3))
                 }

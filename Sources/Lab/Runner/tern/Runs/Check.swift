@@ -184,7 +184,7 @@ struct CheckCommand: AsyncParsableCommand {
             history.start(from: initial)
         }
         let expectations = try self.expectations(forImported: history)
-        let evaluation = ImportedEvaluation(of: history, held: expectations)
+        let evaluation = ImportedEvaluation(of: history, against: expectations)
         let verdict = evaluation.verdict
         print(self.options.output == .json ? verdict.json : Screen.output.prose(verdict.text))
         throw ExitCode(evaluation.status.exitCode)

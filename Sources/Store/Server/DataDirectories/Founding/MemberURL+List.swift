@@ -38,7 +38,7 @@ extension MemberURL {
 
     /// The URL with its host's address for its name, for comparing; as written if it has none.
     package var resolved: String {
-        guard !self.isUnix, let end = SocketEnd(resolving: self.host, port: self.port) else {
+        guard !self.isUnix, let end = IPSocketAddress(resolving: self.host, port: self.port) else {
             return self.text
         }
         return "\(self.scheme.rawValue)://\(end)"

@@ -57,8 +57,8 @@ struct RecordDiscovery {
         )
     }
 
-    private static func place(_ url: MemberURL) -> SocketEnd? {
-        url.isUnix ? nil : SocketEnd(resolving: url.host, port: url.port)
+    private static func place(_ url: MemberURL) -> IPSocketAddress? {
+        url.isUnix ? nil : IPSocketAddress(resolving: url.host, port: url.port)
     }
 
     private static func lookUp(_ name: String) throws(ProgramError) -> [MemberURL] {

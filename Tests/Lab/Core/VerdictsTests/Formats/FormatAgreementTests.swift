@@ -39,7 +39,7 @@ import Verdicts
         histories["Porcupine"] = try planted.porcupine.map {
             try PorcupineReader.read(Array($0.utf8))
         }
-        return histories.mapValues { RunEvaluation(of: $0, held: options).status.exitCode }
+        return histories.mapValues { RunEvaluation(of: $0, against: options).status.exitCode }
     }
 
     @Test(arguments: PlantedHistory.Model.allCases)
@@ -75,7 +75,7 @@ import Verdicts
                 guard let history = try disguised.read(as: format) else { continue }
                 let evaluation = RunEvaluation(
                     of: history,
-                    held: Expectations(forImported: history)
+                    against: Expectations(forImported: history)
                 )
                 #expect(
                     evaluation.status.exitCode == (defect == nil ? 0 : 1),

@@ -80,6 +80,6 @@ struct SampleHistory: Sendable {
             return nil
         }
         let recorded = try #require(Expectations.recorded(in: history))
-        return RunEvaluation(of: history, held: recorded.expectations, effort: .brief)
+        return RunEvaluation(of: history, against: recorded.expectations, effort: .brief)
     }
 }

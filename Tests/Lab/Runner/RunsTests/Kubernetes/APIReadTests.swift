@@ -29,7 +29,7 @@ import Workloads
     private func judge(_ history: History) throws -> RunEvaluation {
         RunEvaluation(
             of: history,
-            held: try #require(Expectations.recorded(in: history)).expectations
+            against: try #require(Expectations.recorded(in: history)).expectations
         )
     }
 

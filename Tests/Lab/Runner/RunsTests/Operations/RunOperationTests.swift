@@ -30,7 +30,7 @@ import Verdicts
         #expect(history.faults.allSatisfy { $0.outcome == .effective })
         let compaction = try #require(history.operations.first { $0.kind == .compaction })
         #expect(history.faults[2].window(until: .max).contains(compaction.call))
-        let restore = try #require(RunEvaluation(of: history, held: .undeclared).restores.first)
+        let restore = try #require(RunEvaluation(of: history, against: .undeclared).restores.first)
         #expect(restore.restore.backupTime != nil && !restore.lostWrites.isEmpty)
     }
 

@@ -1,7 +1,7 @@
 package import Glibc
 
 /// One end of a TCP connection, or where one is accepted: an address and a port.
-package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
+package struct IPSocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// Its address in network order: 4 bytes, or 16.
     package var host: [UInt8]
     package var port: Int
@@ -21,10 +21,10 @@ package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
         var list: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo(name, nil, &hints, &list) == 0, let list else { return nil }
         defer { freeaddrinfo(list) }
-        var found: SocketEnd?
+        var found: IPSocketAddress?
         var next: UnsafeMutablePointer<addrinfo>? = list
         while let entry = next, found?.isIPv4 != true {
-            if let address = entry.pointee.ai_addr, let end = SocketEnd(address) {
+            if let address = entry.pointee.ai_addr, let end = IPSocketAddress(address) {
                 found = end.isIPv4 ? end : found ?? end
             }
             next = entry.pointee.ai_next
@@ -54,7 +54,7 @@ package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
         let end = withUnsafeMutablePointer(to: &storage) { storage in
             storage.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
                 var size = socklen_t(MemoryLayout<sockaddr_storage>.size)
-                return fill(address, &size) == 0 ? SocketEnd(address) : nil
+                return fill(address, &size) == 0 ? IPSocketAddress(address) : nil
             }
         }
         guard let end else { return nil }
