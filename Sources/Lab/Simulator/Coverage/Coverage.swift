@@ -54,7 +54,7 @@ package struct Coverage: Hashable, Sendable {
         }
     }
 
-    private static let cellIndices = Dictionary(
+    private static let offsets = Dictionary(
         uniqueKeysWithValues: Self.cells.enumerated().map { ($1, $0) }
     )
 
@@ -62,7 +62,7 @@ package struct Coverage: Hashable, Sendable {
 
     package init() {}
 
-    package subscript(cell: Cell) -> UInt64 { Self.cellIndices[cell].map { self.counts[$0] } ?? 0 }
+    package subscript(cell: Cell) -> UInt64 { Self.offsets[cell].map { self.counts[$0] } ?? 0 }
 
     /// Who is struck by what, at one moment.
     struct Sighting {
@@ -74,14 +74,14 @@ package struct Coverage: Hashable, Sendable {
     /// Counts a disruption in every phase that its victim is in; in none it is steady.
     mutating func add(_ sighting: Sighting) {
         let cell = Cell(disruption: sighting.disruption, role: sighting.role, phase: .steady)
-        guard let first = Self.cellIndices[cell] else { return }
-        for cellIndex in Phase.allCases.indices where sighting.phases.contains(cellIndex) {
-            self.counts[first + cellIndex] += 1
+        guard let first = Self.offsets[cell] else { return }
+        for index in Phase.allCases.indices where sighting.phases.contains(index) {
+            self.counts[first + index] += 1
         }
     }
 
     package mutating func add(_ other: Self) {
-        for cellIndex in self.counts.indices { self.counts[cellIndex] += other.counts[cellIndex] }
+        for index in self.counts.indices { self.counts[index] += other.counts[index] }
     }
 }
 
@@ -97,8 +97,8 @@ struct PhaseSet {
     }
 
     /// Whether a phase is among them, named by its index; `steady` if nothing else is.
-    func contains(_ cellIndex: Int) -> Bool {
-        (self.bits == 0 ? 1 : self.bits) & 1 << UInt8(cellIndex) != 0
+    func contains(_ index: Int) -> Bool {
+        (self.bits == 0 ? 1 : self.bits) & 1 << UInt8(index) != 0
     }
 }
 
@@ -106,8 +106,8 @@ struct PhaseSet {
 extension Coverage {
     /// The word; `-` when nothing struck anybody.
     package var word: String {
-        let parts = self.counts.indices.filter { self.counts[$0] > 0 }.map { cellIndex in
-            "\(cellIndex):\(self.counts[cellIndex])"
+        let parts = self.counts.indices.filter { self.counts[$0] > 0 }.map { index in
+            "\(index):\(self.counts[index])"
         }
         return parts.isEmpty ? "-" : parts.joined(separator: ",")
     }
@@ -117,11 +117,11 @@ extension Coverage {
         guard word != "-" else { return }
         for part in word.split(separator: ",") {
             let numbers = part.split(separator: ":")
-            guard numbers.count == 2, let cellIndex = Int(numbers[0]),
+            guard numbers.count == 2, let index = Int(numbers[0]),
                 let count = UInt64(numbers[1]),
-                self.counts.indices.contains(cellIndex)
+                self.counts.indices.contains(index)
             else { return nil }
-            self.counts[cellIndex] = count
+            self.counts[index] = count
         }
     }
 }
