@@ -89,6 +89,23 @@ import Testing
         #expect(try simulation.run { simulation[leader].core?.revision == 101 })
     }
 
+    @Test func `a new segment displaces an old one before the next snapshot`() throws {
+        let kept = 4
+        var settings = Simulation.Settings(logBytes: 4_000)
+        settings.filesKept = (snapshots: .max, segments: kept)
+        let simulation = try Simulation(1, seed: 1, settings)
+        let leader = try simulation.waitForQuiet()
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 1, count: 1_000))
+        func segmentCount() -> Int {
+            simulation[leader].disk.allFiles.count { if case .segment = $0 { true } else { false } }
+        }
+        for _ in 0..<100 {
+            _ = try simulation.answer(leader, .put(put), as: PutResponse.self)
+            try #require(try simulation.run { segmentCount() <= kept })
+        }
+        #expect(segmentCount() == kept)
+    }
+
     @Test(arguments: [3, Int.max])
     func `restarts change neither the number of snapshot files nor the WAL that they need`(
         snapshotsKept: Int

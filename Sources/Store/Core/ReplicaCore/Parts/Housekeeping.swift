@@ -14,8 +14,10 @@ struct Housekeeping {
     /// The snapshot indices of received databases that Raft may ignore, and of those being deleted.
     private var received: [UInt64] = []
     private var doomed: [UInt64] = []
-    /// The index of a new snapshot, until the segments that it made unnecessary are released.
-    private var newSnapshotIndex: UInt64?
+    /// The index of the newest snapshot that was saved since the start.
+    private var newestSnapshotIndex: UInt64?
+    /// The number of WAL segments that the last purge left; nil after a new snapshot.
+    private var segmentCountAfterPurge: Int?
     /// Whether the queued steps, or the batch in flight, preallocate a WAL segment.
     private var preparesSpare = false
     private var isSpareOnItsWay = false
@@ -42,7 +44,8 @@ struct Housekeeping {
             self.steps.append(.syncDirectory(.snap))
             self.snapshots.removeFirst(surplus)
         }
-        self.newSnapshotIndex = file.index
+        self.newestSnapshotIndex = file.index
+        self.segmentCountAfterPurge = nil
     }
 
     // Received databases, by the indices of their snapshots.
@@ -70,14 +73,16 @@ struct Housekeeping {
     /// Schedules the purge of old WAL segments and the preallocation of the next one.
     ///
     /// The newest snapshot's segments always stay. Those of older snapshots stay within
-    /// `segmentsKept`.
+    /// `segmentsKept`, so a new segment starts a purge, as a new snapshot does.
     mutating func prepareSpare(_ wal: inout WALWriter) {
         let wantedSpare = wal.wantsSpare
-        if let oldest = self.snapshots.first, let newest = self.newSnapshotIndex {
+        if let oldest = self.snapshots.first, let newest = self.newestSnapshotIndex,
+            wal.segments.count != self.segmentCountAfterPurge
+        {
             let limit = wal.segments.suffix(self.segmentsKept).first?.index ?? 0
             wal.release(below: min(max(oldest.index, limit), newest), into: &self.steps)
+            self.segmentCountAfterPurge = wal.segments.count
         }
-        self.newSnapshotIndex = nil
         if wal.wantsSpare { wal.prepareSpare(into: &self.steps) }
         self.preparesSpare = wantedSpare
     }
