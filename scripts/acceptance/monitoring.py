@@ -4,7 +4,8 @@
 
 Both clusters get the same light load, then lose their leader, then their quorum. What a query of
 units/monitoring finds for etcd it must find for the store, and what moves for etcd must move for the store.
-The alerts must notice the losses in both. The store's metrics must have etcd's types, labels and buckets.
+The alerts must notice the losses in both. The store's metrics must have etcd's types, labels and buckets,
+unless their names begin with tern_.
 """
 import argparse
 import contextlib
@@ -31,11 +32,22 @@ DASHBOARD = ROOT / "units/monitoring/dashboard.json"
 LOAD_SECONDS = 12
 RATE_SECONDS = 5
 
+
+def doubling(first: float, count: int) -> set[float]:
+    """The bounds of a histogram's exponential buckets."""
+    return {first * 2**step for step in range(count)} | {math.inf}
+
+
 # What etcd 3.4 does not export and later ones do: the type, the labels, the buckets.
 NEWER = {
     "etcd_debugging_mvcc_db_compaction_last": ("gauge", set(), set()),
     "etcd_debugging_server_alarms": ("gauge", {"alarm_type", "server_id"}, set()),
     "etcd_disk_defrag_inflight": ("gauge", set(), set()),
+    "etcd_network_known_peers": ("gauge", {"Local", "Remote"}, set()),
+    "etcd_server_apply_duration_seconds": ("histogram", {"op", "success", "version"}, doubling(0.0001, 20)),
+    "etcd_server_feature_enabled": ("gauge", {"name", "stage"}, set()),
+    "etcd_server_range_duration_seconds": ("histogram", {"success"}, doubling(0.0001, 20)),
+    "etcd_server_request_duration_seconds": ("histogram", {"success", "type"}, doubling(0.001, 14)),
 }
 # Load moves these only by chance, when a busy machine causes an election; the kills have to move them.
 MOVED_BY_KILLS = re.compile(r"^up\b|leader|proposals_failed|sent_failures")
@@ -204,6 +216,8 @@ def shapes(texts):
 def compare_exports(texts):
     etcd, store = {**NEWER, **shapes(texts["etcd"])}, shapes(texts["tern"])
     for family, shape in store.items():
+        if family.startswith("tern_"):
+            continue
         if family not in etcd:
             yield f"{family} is not one of etcd's"
             continue
