@@ -112,7 +112,7 @@ extension World {
         guard case .leaseKeepAlive(let renewal) = request, let core = node.core,
             core.isLeader, !core.keyspace.lessor.isBeingRevoked(renewal.id)
         else { return }
-        node.renewals.calls.removeAll { !self.isWaiting($0.index, $0.serial, at: node) }
+        node.renewals.calls.removeAll { !self.isWaiting($0.handle, $0.serial, at: node) }
         node.renewals.calls.append((handle, serial, renewal.id, core.term))
     }
 
