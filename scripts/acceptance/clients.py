@@ -36,6 +36,9 @@ ALLOWED = [
         (r"^(\| \w+ \| \d+ \|) \d+ \|( [^|]+\|).*", r"\1\2"),
         (r'"totalKey":\d+|,"version":"[\d.]*"|^"(Keys|Version)" :.*| VERSION \|$|^\+[-+]+$', ""),
     )),
+    # The trial "moving" compares the sizes that both tools give for one file.
+    Allowance("etcd", "each side has its own snapshot, whose size depends on the timing of commits", r"snapshot status",
+              r'("totalSize":|"Size" : )\d+|\d+ kB', r"\1<size>"),
     Allowance("3.6", "a learner is said to be one", r"member add", r" as learner", ""),
     Allowance("3.6", "defrag says how long it took", r"etcdctl defrag", r"\]?(\. took [0-9.]+[µm]?s)?$", ""),
     Allowance("3.6", "the bar of progress is on the error output", r"check datascale", r"^\s*0 / \d+ .*", ""),
