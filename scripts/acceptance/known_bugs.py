@@ -59,6 +59,8 @@ SEARCHES = [
     Search("catch-up", "3.5.1", "3.5.16", [Bug(15271, "watch-(unique|ordered)", "")]),
     Search("long-pauses", "3.5.16", None, [Bug(20418, "stale-read", "^pause")]),
 ]
+# A bug that 3.5.16 still has, and that its repeated runs can therefore meet.
+UNFIXED = Bug(20221, "watch-resumable", "")
 
 
 def last_fault(verdict: Verdict, violation: dict[str, Any]) -> str:
@@ -114,7 +116,7 @@ def main() -> int:
                 row += f", first after {hits[0][1]:.0f} s"
             if hits and search.fixed:
                 controls = [run(options.tern, search, search.fixed, seed) for seed, _ in hits[:2]]
-                verdicts = [control["verdict"] for control in controls]
+                verdicts = [f"issue {UNFIXED.issue}" if UNFIXED.explains(one) else one["verdict"] for one in controls]
                 failed_controls += "violated" in verdicts or "holds" not in verdicts
                 row += f"; etcd {search.fixed}: {', '.join(verdicts)}"
             if hits and hits[0][1] <= SECONDS_MAX:
