@@ -279,7 +279,7 @@ let package = Package(
             "Lab/Runner/ClusterImport",
             ["Basics", "ClusterModel", "Clusters", "Platform", "TerminalText", "YAMLFiles"]
         ),
-        unoptimised(
+        edge(
             "Lab/Runner/Launchers",
             [
                 "Basics", "CBus", "ClusterModel", "Clusters", "CNamespaces", "Disks", "EtcdAPI",
