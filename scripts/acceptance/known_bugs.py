@@ -3,6 +3,7 @@
 
 The runs know nothing about the bugs. A violation is matched to a bug afterwards, by its kind and by the last
 fault before its witness. The first two seeds that find a bug are repeated on a release that has the fix.
+That release still has issue 20221, so a run that shows only this bug is tried again, up to three times.
 Exit status: 0 if at least four bugs were found within ten minutes each and the fixed releases held, otherwise 1.
 """
 import argparse
@@ -59,8 +60,6 @@ SEARCHES = [
     Search("catch-up", "3.5.1", "3.5.16", [Bug(15271, "watch-(unique|ordered)", "")]),
     Search("long-pauses", "3.5.16", None, [Bug(20418, "stale-read", "^pause")]),
 ]
-# A bug that 3.5.16 still has, and that its repeated runs can therefore meet.
-UNFIXED = Bug(20221, "watch-resumable", "")
 
 
 def last_fault(verdict: Verdict, violation: dict[str, Any]) -> str:
@@ -94,6 +93,16 @@ def run(tern: str, search: Search, release: str, seed: int) -> Verdict:
     return verdict
 
 
+def control(tern: str, search: Search, release: str, seed: int) -> str:
+    """The verdict of a seed on the release that has the fix."""
+    for _ in range(4):
+        verdict = run(tern, search, release, seed)
+        is_early_event = ["before its start revision" in violation["detail"] for violation in verdict["violations"]]
+        if not is_early_event or not all(is_early_event):
+            break
+    return str(verdict["verdict"])
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("tern", help="the tern executable")
@@ -115,8 +124,7 @@ def main() -> int:
             if hits:
                 row += f", first after {hits[0][1]:.0f} s"
             if hits and search.fixed:
-                controls = [run(options.tern, search, search.fixed, seed) for seed, _ in hits[:2]]
-                verdicts = [f"issue {UNFIXED.issue}" if UNFIXED.explains(one) else one["verdict"] for one in controls]
+                verdicts = [control(options.tern, search, search.fixed, seed) for seed, _ in hits[:2]]
                 failed_controls += "violated" in verdicts or "holds" not in verdicts
                 row += f"; etcd {search.fixed}: {', '.join(verdicts)}"
             if hits and hits[0][1] <= SECONDS_MAX:
