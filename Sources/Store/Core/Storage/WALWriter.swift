@@ -27,8 +27,8 @@ import PlantedBugs
 //     crash before the mark leaves the member as it was, one after it finds everything it needs.
 //     The mark's batch holds no entries: those behind the snapshot follow in a batch of their own.
 //  6. Segments are released oldest first, each removal durable before the next, so that what is
-//     left is always one unbroken run; and only below the oldest snapshot kept, which is itself at
-//     or below the backend's durable index (the caller's part).
+//     left is always one unbroken run; and never one that the newest snapshot needs, whose index
+//     is at or below the backend's durable index (the caller's part).
 //  7. Recovery's steps rewrite and sync the last batch before the member votes or answers: after a
 //     failed sync the page cache shows bytes that are not on the disk. By rule 2 the batches before
 //     it had been synced. Then the segment is cut at its end, so that nothing is written where a torn

@@ -14,7 +14,7 @@ struct Housekeeping {
     /// The snapshot indices of received databases that Raft may ignore, and of those being deleted.
     private var received: [UInt64] = []
     private var doomed: [UInt64] = []
-    /// The index of the newest snapshot that was saved since the start.
+    /// The index of the newest snapshot that the WAL records.
     private var newestSnapshotIndex: UInt64?
     /// The number of WAL segments that the last purge left; nil after a new snapshot.
     private var segmentCountAfterPurge: Int?
