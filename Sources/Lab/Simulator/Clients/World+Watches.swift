@@ -83,8 +83,8 @@ extension World {
         }
         let time = max(self.now + self.clientLatency(), self.streams[stream].lastRequest)
         self.streams[stream].lastRequest = time
-        let nodeIndex = self.streams.take(WatchTable.Message(stream: stream, content: content))
-        self.queue.push(.watching(nodeIndex), at: time)
+        let handle = self.streams.take(WatchTable.Message(stream: stream, content: content))
+        self.queue.push(.watching(handle), at: time)
     }
 
     /// What a client sends on the stream of a watch arrives at its member.
@@ -190,8 +190,8 @@ extension World {
         let isSlow = self.phase == .faults && last < self.now + 2_000_000_000
         let time = max(self.now + latency, last + (isSlow ? self.options.readTime : 0))
         self.streams[stream].lastResponse = time
-        let nodeIndex = self.streams.take(WatchTable.Message(stream: stream, content: content))
-        self.queue.push(.watched(nodeIndex), at: time)
+        let handle = self.streams.take(WatchTable.Message(stream: stream, content: content))
+        self.queue.push(.watched(handle), at: time)
     }
 
     func tellWatchers(_ node: Node, _ core: ReplicaCore<MemoryBackend>) {

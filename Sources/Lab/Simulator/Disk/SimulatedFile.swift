@@ -104,8 +104,8 @@ struct SimulatedFile {
             let end = min(start + 512, size)
             let isLost = given.contains { $0.overlaps(start..<end) }
             let source = !isLost && random.chance(0.5) ? seen : durable
-            for nodeIndex in start..<min(end, max(start, source.count)) {
-                bytes[nodeIndex] = source[nodeIndex]
+            for offset in start..<min(end, max(start, source.count)) {
+                bytes[offset] = source[offset]
             }
         }
         return bytes
@@ -143,7 +143,7 @@ struct SimulatedFile {
         if bytes.count < patch.end { Self.resize(&bytes, patch.end) }
         let end = patch.offset + patch.bytes.count
         bytes.replaceSubrange(patch.offset..<end, with: patch.bytes)
-        for nodeIndex in end..<patch.end { bytes[nodeIndex] = 0 }
+        for offset in end..<patch.end { bytes[offset] = 0 }
     }
 
     private static func resize(_ bytes: inout [UInt8], _ count: Int) {

@@ -51,8 +51,8 @@ extension World {
             // No more than half of them are patient.
             let crowds =
                 self.triggeredFaults.count(where: \.isPatient) > TriggeredFault.countMax / 2
-            let nodeIndex = self.triggeredFaults.firstIndex { $0.isPatient == crowds } ?? 0
-            switch self.triggeredFaults.remove(at: nodeIndex).action {
+            let position = self.triggeredFaults.firstIndex { $0.isPatient == crowds } ?? 0
+            switch self.triggeredFaults.remove(at: position).action {
             case .unscheduledFault(let kind): self.strikeAnybody(kind)
             case .fault(let number): self.begin(fault: number, at: nil)
             case .removal: self.remove(nil)
@@ -71,12 +71,12 @@ extension World {
         let phases = self.phases(of: node, core)
         // The operator does one change of membership at a time.
         let isBusy = self.operator.isReconfiguring
-        let nodeIndex = self.triggeredFaults.firstIndex { triggeredFault in
+        let position = self.triggeredFaults.firstIndex { triggeredFault in
             triggeredFault.role == role && phases.contains(triggeredFault.phase)
                 && !(isBusy && triggeredFault.action == .removal)
         }
-        guard let nodeIndex else { return }
-        switch self.triggeredFaults.remove(at: nodeIndex).action {
+        guard let position else { return }
+        switch self.triggeredFaults.remove(at: position).action {
         case .unscheduledFault(let kind): self.strike(node, kind)
         case .fault(let number): self.begin(fault: number, at: node)
         case .removal: self.remove(node.id)

@@ -88,12 +88,12 @@ extension SwarmOptions {
     }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
-        for (nodeIndex, kind) in UnscheduledFaultKind.allCases.enumerated() {
+        for (kindIndex, kind) in UnscheduledFaultKind.allCases.enumerated() {
             // Accidents and stalls are drawn last.
             guard ![.lostDisk, .olderCopy, .stalledDisk].contains(kind), random.chance(0.45) else {
                 continue
             }
-            self.unscheduledFaults[nodeIndex] = random.pick([1, 3, 10, 30]) * 1_000_000_000
+            self.unscheduledFaults[kindIndex] = random.pick([1, 3, 10, 30]) * 1_000_000_000
         }
         // Where a clock jumps, a lease may end at any time.
         if self.workload.kind == .lease, random.chance(0.8) {
@@ -132,16 +132,16 @@ extension SwarmOptions {
         }
         // Damage would leave few members to strike: it stays until they start again.
         if random.chance(0.4) { for kind in destroying { self.leaveOut(.unscheduledFault(kind)) } }
-        for (nodeIndex, kind) in UnscheduledFaultKind.allCases.enumerated() {
+        for (kindIndex, kind) in UnscheduledFaultKind.allCases.enumerated() {
             guard kind == .lostDisk || kind == .olderCopy, random.chance(0.7) else { continue }
-            self.unscheduledFaults[nodeIndex] = random.pick([1, 3, 10]) * 1_000_000_000
+            self.unscheduledFaults[kindIndex] = random.pick([1, 3, 10]) * 1_000_000_000
             self.space(kind, by: self.downTime / 2)
         }
     }
 
     private mutating func drawStalls(_ random: inout SeededRandom) {
         guard random.chance(0.45),
-            let nodeIndex = UnscheduledFaultKind.allCases.firstIndex(of: .stalledDisk)
+            let kindIndex = UnscheduledFaultKind.allCases.firstIndex(of: .stalledDisk)
         else { return }
         // A leader can be blamed for keeping its place only while its followers stay healthy for many seconds.
         let isAlone = random.chance(0.15) && self.voters >= 3
@@ -155,7 +155,7 @@ extension SwarmOptions {
             }
             self.nemesis = nil
         }
-        self.unscheduledFaults[nodeIndex] = (isAlone ? 10 : random.pick([10, 20])) * 1_000_000_000
+        self.unscheduledFaults[kindIndex] = (isAlone ? 10 : random.pick([10, 20])) * 1_000_000_000
     }
 
     /// Other faults would interrupt the catch-up before its time limit.
@@ -180,12 +180,12 @@ extension SwarmOptions {
 
     /// Raises the mean interval of an unscheduled fault to at least `time`.
     private mutating func space(_ kind: UnscheduledFaultKind, by time: Int64) {
-        guard let nodeIndex = UnscheduledFaultKind.allCases.firstIndex(of: kind),
-            self.unscheduledFaults[nodeIndex] > 0
+        guard let kindIndex = UnscheduledFaultKind.allCases.firstIndex(of: kind),
+            self.unscheduledFaults[kindIndex] > 0
         else {
             return
         }
-        self.unscheduledFaults[nodeIndex] = max(self.unscheduledFaults[nodeIndex], time)
+        self.unscheduledFaults[kindIndex] = max(self.unscheduledFaults[kindIndex], time)
     }
 
     private mutating func drawAdminOperations(_ random: inout SeededRandom) {

@@ -1,6 +1,6 @@
 /// Something that happens at one moment of a simulation.
 ///
-/// Nodes, clients and flights are named by their indices. A node's life is one run of its process:
+/// Nodes and clients have indices, and flights handles. A node's life is one run of its process:
 /// what was planned for an earlier one does not happen. Plain values, so that planning an event
 /// allocates nothing.
 enum Event: Hashable {

@@ -156,8 +156,8 @@ extension World {
         let link = Network.link(from, to)
         var waiting: [Int32] = []
         swap(&waiting, &self.network.links[link].waiting)
-        for (nodeIndex, number) in waiting.enumerated() {
-            let time = self.now + self.options.latency + Int64(nodeIndex) * 1_000
+        for (position, number) in waiting.enumerated() {
+            let time = self.now + self.options.latency + Int64(position) * 1_000
             self.network.links[link].lastArrival = max(
                 self.network.links[link].lastArrival,
                 time

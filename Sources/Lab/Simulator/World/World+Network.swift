@@ -52,14 +52,14 @@ extension World {
     }
 
     private func dispatch(_ flight: Flight, isOrdered: Bool) {
-        let nodeIndex = Network.link(flight.from, flight.to)
+        let link = Network.link(flight.from, flight.to)
         let isFaulty = self.phase == .faults
-        if self.network.links[nodeIndex].cuts > 0 {
+        if self.network.links[link].cuts > 0 {
             // What a connection has taken waits in it, until the connection is given up.
             let waits = flight.database != nil || self.random.chance(self.options.cutHolds)
             guard waits else { return self.record(flight, isLost: true) }
             let number = self.network.take(flight)
-            self.network.links[nodeIndex].waiting.append(number)
+            self.network.links[link].waiting.append(number)
             return
         }
         if isFaulty, flight.database == nil, self.options.loss > 0,
@@ -68,15 +68,15 @@ extension World {
             return self.record(flight, isLost: true)
         }
         var time = self.now + self.options.latency + self.random.upTo(self.options.jitter)
-        time += self.network.links[nodeIndex].distance + self.network.links[nodeIndex].latency
-        if self.network.links[nodeIndex].jitter > 0 {
-            time += self.random.upTo(self.network.links[nodeIndex].jitter)
+        time += self.network.links[link].distance + self.network.links[link].latency
+        if self.network.links[link].jitter > 0 {
+            time += self.random.upTo(self.network.links[link].jitter)
         }
         if let database = flight.database { time += Int64(database.count) * 20 }
-        time = max(time, self.network.links[nodeIndex].cloggedUntil)
+        time = max(time, self.network.links[link].cloggedUntil)
         var keepsOrder = isOrdered
-        if self.network.links[nodeIndex].bandwidth > 0 {
-            time += self.network.links[nodeIndex].transmit(
+        if self.network.links[link].bandwidth > 0 {
+            time += self.network.links[link].transmit(
                 flight,
                 padding: self.options.snapshotPadding,
                 at: self.now
@@ -88,8 +88,8 @@ extension World {
             time += self.random.upTo(20 * (self.options.latency + self.options.jitter))
         }
         if keepsOrder {
-            time = max(time, self.network.links[nodeIndex].lastArrival)
-            self.network.links[nodeIndex].lastArrival = time
+            time = max(time, self.network.links[link].lastArrival)
+            self.network.links[link].lastArrival = time
         }
         self.queue.push(.deliver(self.network.take(flight)), at: time)
     }

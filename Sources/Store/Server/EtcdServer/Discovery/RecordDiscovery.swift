@@ -21,20 +21,20 @@ struct RecordDiscovery {
         let service = secured.isEmpty ? plain : "\(secure) with \(plain)"
         let name = self.configuration.name
         let advertised = self.configuration.advertisePeerURLs
-        let places = advertised.map(Self.place)
+        let addresses = advertised.map(Self.address)
         var own: [MemberURL] = []
         var others: [MemberURL] = []
         for url in Set(urls).sorted(by: { $0.text < $1.text }) {
-            guard let place = Self.place(url) else {
+            guard let address = Self.address(url) else {
                 self.logger.warn(
                     "ignoring an SRV record whose target has no address",
                     .text("url", url.text)
                 )
                 continue
             }
-            if places.contains(place) { own.append(url) } else { others.append(url) }
+            if addresses.contains(address) { own.append(url) } else { others.append(url) }
         }
-        guard own.count == advertised.count, Set(own.map(Self.place)) == Set(places) else {
+        guard own.count == advertised.count, Set(own.map(Self.address)) == Set(addresses) else {
             let found = (own + others).map(\.text).joined(separator: ",")
             throw ProgramError(
                 "cannot find local etcd member \(GoValue.quoted(name)) in SRV records: \(service)"
@@ -44,7 +44,7 @@ struct RecordDiscovery {
         }
         for url in own
         where !advertised.contains(where: {
-            $0.scheme == url.scheme && Self.place($0) == Self.place(url)
+            $0.scheme == url.scheme && Self.address($0) == Self.address(url)
         }) {
             throw ProgramError(
                 "bootstrap at \(url) from DNS has scheme mismatch with --initial-advertise-peer-urls"
@@ -57,7 +57,7 @@ struct RecordDiscovery {
         )
     }
 
-    private static func place(_ url: MemberURL) -> IPSocketAddress? {
+    private static func address(_ url: MemberURL) -> IPSocketAddress? {
         url.isUnix ? nil : IPSocketAddress(resolving: url.host, port: url.port)
     }
 
