@@ -64,15 +64,6 @@ extension YAMLShape {
         }
     }
 
-    /// Whether it is a text of a given form, and `string` has that form with all its spaces.
-    private func hasForm(accepting string: String) -> Bool {
-        switch self {
-        case .text(let text): text.pattern != nil && text.matches(string)
-        case .either(let shapes): shapes.contains { $0.hasForm(accepting: string) }
-        default: false
-        }
-    }
-
     private func mismatch(_ value: YAMLValue) -> [YAMLProblem] {
         var message = "expected \(self.expectation), found \(value.summary)"
         if case .choice(let words) = self, let word = value.string {
@@ -81,12 +72,8 @@ extension YAMLShape {
         if case .text = self, value.scalarText != nil {
             message += "; put it in quotes to make it a string"
         }
-        if case .list(let item, _) = self, let text = value.string {
-            let list =
-                item.hasForm(accepting: text)
-                ? JSONText.array([.string(text)]).inlineYAML
-                : "[\(text.split(separator: " ").joined(separator: ", "))]"
-            message += "; write it as \(list)"
+        if let text = value.string, let advice = self.listAdvice(for: text) {
+            message += "; \(advice)"
         }
         if case .object(let object) = self, object.fields.first?.key == "kind",
             let text = value.string

@@ -69,6 +69,7 @@ import Testing
         ("parts: []", ["f:1:8: expected at least 1 in this list, found 0"]),
         ("parts: [1, 2, 9]", ["f:1:15: expected an integer from 0 to 5, found the number 9"]),
         ("parts: 3", ["f:1:8: expected a list, found the number 3"]),
+        ("parts: 1, 2", ["f:1:8: expected a list, found \"1, 2\"; write it as [1, 2]"]),
         ("many: x", ["f:1:7: expected an integer from 1 to 9 or a list, found \"x\""]),
         ("many: 99", ["f:1:7: expected an integer from 1 to 9, found the number 99"]),
         ("- a", ["f:1:1: expected a mapping (thing), found a list"]),
@@ -83,6 +84,30 @@ import Testing
             ]
         ),
     ]
+
+    @Test(arguments: [
+        ("./app --list x,y null", ["./app", "--list", "x,y", "null"]),
+        ("redis-cli -h {address} role", ["redis-cli", "-h", "{address}", "role"]),
+        (#"./app --name "a b""#, ["sh", "-c", #"./app --name "a b""#]),
+        ("A=1 ./app", ["sh", "-c", "A=1 ./app"]),
+        ("./app *.conf 2>&1", ["sh", "-c", "./app *.conf 2>&1"]),
+        ("echo a # b\necho c\n", ["sh", "-c", "echo a # b\necho c\n"]),
+    ])
+    func `the advice for a command in one text keeps its meaning`(
+        _ text: String,
+        _ arguments: [String]
+    ) throws {
+        let command = YAMLShape.list(.scalar, count: 1...9)
+        for shape in [command, .either([.choice(["client"]), command])] {
+            let error = #expect(throws: YAMLError.self) {
+                try StrictYAML.parse(JSONText.string(text).prettyForYAML, file: "f", as: shape)
+            }
+            let message = try #require(error?.problems.first?.description)
+            let advice = try #require(message.firstMatch(of: / as (\[.*\])$/)).1
+            let list = try StrictYAML.parse(String(advice), file: "f", as: shape)
+            #expect(list.items.map(\.scalarText) == arguments, "\(message)")
+        }
+    }
 
     @Test(arguments: Self.refusals)
     func `every mistake is told with its place and what was expected`(
