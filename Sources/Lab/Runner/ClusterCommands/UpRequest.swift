@@ -414,6 +414,7 @@ package struct UpRequest: Sendable {
                     "cluster \(name) has no saved configuration; give its cluster file"
                 )
             }
+            try previous.checkProgramsExist()
             return (previous, nil)
         case .spec(let spec):
             var options = ResolutionOptions(
@@ -425,6 +426,19 @@ package struct UpRequest: Sendable {
             options.reservation = try spec.reservePorts(options)
             return (try spec.resolve(options), options.reservation)
         }
+    }
+}
+
+extension ResolvedCluster {
+    /// Throws if the store that a stopped cluster of local processes last ran has been moved or deleted.
+    fileprivate func checkProgramsExist() throws(ControlError) {
+        guard !self.usesSystemd, self.system == nil else { return }
+        let programs = self.storeMembers.filter(\.isLocal).map { self.store(of: $0).binary }
+        guard let missing = programs.first(where: { $0.hasPrefix("/") && !Files.exists($0) })
+        else { return }
+        throw ControlError(
+            "cluster \(self.name) runs \(missing), which no longer exists; put the program or a link to it there"
+        )
     }
 }
 

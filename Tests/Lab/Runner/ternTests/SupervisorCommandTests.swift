@@ -247,6 +247,29 @@ import Testing
         }
     }
 
+    @Test func `a cluster whose program was deleted says how it starts again`() async throws {
+        try await Shell.use { shell in
+            let (files, ternd) = (FileManager.default, try BuiltTool.path("ternd"))
+            let copy = shell.path("ternd")
+            try files.copyItem(atPath: ternd, toPath: copy)
+            let up = try await shell.tern(
+                "up",
+                "one",
+                "--store",
+                "tern",
+                with: ["TERN_TERND": copy]
+            )
+            try #require(up.status == 0, "\(up.errors)")
+            try await shell.succeed("down", "one")
+            try files.removeItem(atPath: copy)
+            let refused = try await shell.tern("up", "one")
+            #expect(refused.status == 3)
+            #expect(refused.errors.contains("no longer exists; put"), "\(refused.errors)")
+            try files.createSymbolicLink(atPath: copy, withDestinationPath: ternd)
+            try await shell.succeed("up", "one")
+        }
+    }
+
     /// What ends `playEtcd` as a store ends that cannot go on.
     private static let fatal = """
         echo '{"level":"fatal","ts":"x","msg":"no way","error":"the disk is gone"}'
