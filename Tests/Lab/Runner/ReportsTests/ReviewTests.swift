@@ -283,7 +283,9 @@ import Testing
         leaderless.add(LeaderEvent(member: "", term: 2), at: 13_550)
         leaderless.add(LeaderEvent(member: "n2", term: 3), at: 14_500)
         #expect(
-            try self.answer(.disk, leaderless.report()).text.contains("first election is at 900 ms")
+            try self.answer(.disk, leaderless.report()).text.contains(
+                "election comes with syncs of 900 ms"
+            )
         )
         run.add(ContainerEvent(.livenessKill, of: "n3", value: 1), at: 9_500)
         let killed = try self.answer(.disk, run.report(hang: 9_500..<10_500)).text

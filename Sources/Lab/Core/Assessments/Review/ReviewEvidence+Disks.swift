@@ -77,7 +77,7 @@ extension ReviewEvidence {
         if let first = trialsBySyncTime.first(where: {
             !self.leaderlessPeriods(in: $0).allSatisfy(\.isSameTerm)
         }) {
-            parts.append("the first election is at \(first.syncText)")
+            parts.append("the first election comes with syncs of \(first.syncText)")
         } else if let first = trialsBySyncTime.first(where: {
             !self.leaderlessPeriods(in: $0).isEmpty
         }) {

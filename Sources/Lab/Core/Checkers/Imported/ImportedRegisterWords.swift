@@ -14,7 +14,7 @@ struct ImportedRegisterWords {
         return Violation(
             name: "no-legal-order",
             sentence: "No order of the operations on a key explains their results.",
-            detail: "No valid order of the operations on \(key) has a place for"
+            detail: "No valid order of the operations on key \(key) has a place for"
                 + " \(self.positionNoun) \(blocked.call), \(self.action(blocked))."
                 + " Every order starts from \(initial).",
             witness: Set(evidence.map(\.source)).sorted()

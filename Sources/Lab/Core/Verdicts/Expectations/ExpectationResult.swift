@@ -155,7 +155,7 @@ extension ExpectationResult {
         result.name = name
         result.expected = expected
         if self.status == .inconclusive, self.sentence.isEmpty {
-            result.sentence = "The run has no evidence for \(name)."
+            result.sentence = "The run has no evidence for the expectation \(name)."
         }
         return result
     }

@@ -46,7 +46,10 @@ struct SearchFolder: Sendable {
         let otherShard =
             stored.shard == record.shard ? nil : "shard \(stored.shard) instead of \(record.shard)"
         if let difference = otherShard ?? stored.difference(from: record) {
-            throw UnfitExperiment(description: "\(path) has another search (\(difference))")
+            throw UnfitExperiment(
+                description:
+                    "\(path) has another search (\(difference)); resume it as it was begun, or choose another folder"
+            )
         }
     }
 }
