@@ -103,7 +103,7 @@ import Testing
                 try StrictYAML.parse(JSONText.string(text).prettyForYAML, file: "f", as: shape)
             }
             let message = try #require(error?.problems.first?.description)
-            let advice = try #require(message.firstMatch(of: / as (\[.*\])$/)).1
+            let advice = try #require(message.firstMatch(of: /as (\[.*\])$/)).1
             let list = try StrictYAML.parse(String(advice), file: "f", as: shape)
             #expect(list.items.map(\.scalarText) == arguments, "\(message)")
         }
