@@ -250,7 +250,7 @@ import Testing
     @Test func `a cluster whose program was deleted says how it starts again`() async throws {
         try await Shell.use { shell in
             let (files, ternd) = (FileManager.default, try BuiltTool.path("ternd"))
-            let copy = shell.path("ternd")
+            let copy = "\(shell.scratch.path)/ternd"
             try files.copyItem(atPath: ternd, toPath: copy)
             let up = try await shell.tern(
                 "up",
