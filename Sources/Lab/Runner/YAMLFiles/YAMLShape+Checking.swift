@@ -72,7 +72,7 @@ extension YAMLShape {
         if case .text = self, value.scalarText != nil {
             message += "; put it in quotes to make it a string"
         }
-        if let text = value.string, let advice = self.listAdvice(for: text) {
+        if let text = value.string, let advice = self.listAdvice(for: text, at: value.position) {
             message += "; \(advice)"
         }
         if case .object(let object) = self, object.fields.first?.key == "kind",

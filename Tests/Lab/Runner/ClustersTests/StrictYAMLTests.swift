@@ -70,6 +70,7 @@ import Testing
         ("parts: [1, 2, 9]", ["f:1:15: expected an integer from 0 to 5, found the number 9"]),
         ("parts: 3", ["f:1:8: expected a list, found the number 3"]),
         ("parts: 1, 2", ["f:1:8: expected a list, found \"1, 2\"; write it as [1, 2]"]),
+        ("parts: a b", ["f:1:8: expected a list, found \"a b\""]),
         ("many: x", ["f:1:7: expected an integer from 1 to 9 or a list, found \"x\""]),
         ("many: 99", ["f:1:7: expected an integer from 1 to 9, found the number 99"]),
         ("- a", ["f:1:1: expected a mapping (thing), found a list"]),

@@ -46,6 +46,7 @@ import Workloads
         ("[{pattern: 'a('}]", #""a(" is not a valid regular expression"#),
         ("[{pattern: a, literal: b}]", "needs either"), ("[{}]", "needs either"),
         ("installed snapshot", #"write it as ["installed snapshot"]"#),
+        ("'404'", #"write it as ["404"]"#),
     ])
     func `a doubtful log text is refused with its remedy`(_ texts: String, _ remedy: String) throws
     {
