@@ -424,7 +424,10 @@ package struct UpRequest: Sendable {
             )
             options.installs = self.installs
             options.reservation = try spec.reservePorts(options)
-            return (try spec.resolve(options), options.reservation)
+            let cluster = try spec.resolve(options)
+            // A member stays on the program of its last upgrade.
+            if previous != nil { try cluster.checkProgramsExist() }
+            return (cluster, options.reservation)
         }
     }
 }

@@ -270,6 +270,21 @@ import Testing
         }
     }
 
+    @Test func `a cluster file does not hide that an upgrade's program was deleted`() async throws {
+        try await Shell.use { shell in
+            let copy = "\(shell.scratch.path)/ternd"
+            try FileManager.default.copyItem(atPath: BuiltTool.path("ternd"), toPath: copy)
+            let file = "one.yaml"
+            try shell.write("apiVersion: tern/v1\nkind: Cluster\nname: one\nmembers: 1\n", to: file)
+            try await shell.succeed("up", file, "--store", "tern")
+            try await shell.succeed("upgrade", "@all", "--force", "--binary", copy)
+            try await shell.succeed("down", "one")
+            try FileManager.default.removeItem(atPath: copy)
+            let refused = try await shell.tern("up", file, "--store", "tern")
+            #expect(refused.errors.contains("no longer exists; put"), "\(refused.errors)")
+        }
+    }
+
     /// What ends `playEtcd` as a store ends that cannot go on.
     private static let fatal = """
         echo '{"level":"fatal","ts":"x","msg":"no way","error":"the disk is gone"}'
