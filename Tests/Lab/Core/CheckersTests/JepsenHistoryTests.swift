@@ -99,6 +99,20 @@ import Verdicts
         }
     }
 
+    @Test(arguments: [
+        (Self.call("write", "1") + Self.call("read", "nil", "2"), "the operations has"),
+        (
+            Self.call("write", "[7 1]") + Self.call("write", "[8 1]")
+                + Self.call("read", "[7 nil]", "[7 2]"),
+            "the operations on key 7 has"
+        ),
+    ])
+    func `a violation names its key only if there are several`(text: String, words: String) throws {
+        let verdict = try JepsenReader.read(Array(text.utf8)).importedVerdict(isLinearizable: false)
+        let violation = try #require(verdict.outcome.violations.first)
+        #expect(violation.detail.contains(words), "\(violation.detail)")
+    }
+
     @Test func `registers may have independent keys, and a failed cas says nothing`() throws {
         let single = Self.call("write", "1") + Self.call("cas", "[1 2]", type: "fail")
         #expect(try self.findings(single + Self.call("read", "nil", "1")) == [])

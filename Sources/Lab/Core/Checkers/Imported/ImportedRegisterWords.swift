@@ -8,13 +8,14 @@ struct ImportedRegisterWords {
     /// The first operation is the one without a place.
     func violation(of evidence: [ValueOperation]) -> Violation {
         let blocked = evidence[0]
-        let key = self.history.symbols.text(of: blocked.key)
+        let hasOneKey = self.history.operations.allSatisfy { $0.key == blocked.key }
+        let scope = hasOneKey ? "" : " on key \(self.history.symbols.text(of: blocked.key))"
         let initial =
             self.history.initial.map { "\"\(self.history.symbols.text(of: $0))\"" } ?? "nil"
         return Violation(
             name: "no-legal-order",
             sentence: "No order of the operations on a key explains their results.",
-            detail: "No valid order of the operations on key \(key) has a place for"
+            detail: "No valid order of the operations\(scope) has a place for"
                 + " \(self.positionNoun) \(blocked.call), \(self.action(blocked))."
                 + " Every order starts from \(initial).",
             witness: Set(evidence.map(\.source)).sorted()
