@@ -3,7 +3,7 @@
 
 The runs know nothing about the bugs. A violation is matched to a bug afterwards, by its kind and by the last
 fault before its witness. The first two seeds that find a bug are repeated on a release that has the fix.
-That release still has issue 20221, so a run that shows only this bug is tried again, up to three times.
+That release still has issue 20221, so a run whose violations are all of that bug's kind is retried up to three times.
 Exit status: 0 if at least four bugs were found within ten minutes each and the fixed releases held, otherwise 1.
 """
 import argparse
@@ -23,6 +23,8 @@ BUGS_MIN = 4
 SECONDS_MAX = 600
 # The violations of a member that has lost or repeated a write.
 WRONG_STATE = r"(?!watch-|lease-|member-crash).*"
+# The kind of violation that issue 20221 causes.
+UNFIXED_KIND = "watch-resumable"
 
 Verdict = dict[str, Any]
 
@@ -93,14 +95,15 @@ def run(tern: str, search: Search, release: str, seed: int) -> Verdict:
     return verdict
 
 
-def control(tern: str, search: Search, release: str, seed: int) -> str:
-    """The verdict of a seed on the release that has the fix."""
+def control(tern: str, search: Search, release: str, seed: int) -> list[str]:
+    """The verdict of each attempt at a seed on the release that has the fix."""
+    attempts = []
     for _ in range(4):
         verdict = run(tern, search, release, seed)
-        is_early_event = ["before its start revision" in violation["detail"] for violation in verdict["violations"]]
-        if not is_early_event or not all(is_early_event):
+        attempts.append(verdict["verdict"])
+        if {violation["kind"] for violation in verdict["violations"]} != {UNFIXED_KIND}:
             break
-    return str(verdict["verdict"])
+    return attempts
 
 
 def main() -> int:
@@ -124,9 +127,10 @@ def main() -> int:
             if hits:
                 row += f", first after {hits[0][1]:.0f} s"
             if hits and search.fixed:
-                verdicts = [control(options.tern, search, search.fixed, seed) for seed, _ in hits[:2]]
+                controls = [control(options.tern, search, search.fixed, seed) for seed, _ in hits[:2]]
+                verdicts = [attempts[-1] for attempts in controls]
                 failed_controls += "violated" in verdicts or "holds" not in verdicts
-                row += f"; etcd {search.fixed}: {', '.join(verdicts)}"
+                row += f"; etcd {search.fixed}: {', '.join(' then '.join(attempts) for attempts in controls)}"
             if hits and hits[0][1] <= SECONDS_MAX:
                 found.add(bug.issue)
             rows.append(row)
