@@ -75,7 +75,7 @@ extension World {
         guard let effect = self.effects[number] else { return }
         self.effects[number] = nil
         if !effect.isMomentary { self.record(fault: number, effect, isOver: true) }
-        for (from, to) in effect.cuts { self.mend(from, to) }
+        for (from, to) in effect.cuts { self.healLink(from, to) }
         for node in effect.clientCuts {
             self.clientCuts[node] -= 1
             if self.clientCuts[node] == 0 { self.resetTornWatches(of: node) }

@@ -43,7 +43,7 @@ extension Scenario {
         // Where each change waited for the one before there is one leader at most, on either side.
         for client in 0..<5 { stage.setHabit(client, .writing) }
         stage.run(for: 6 * Stage.second)
-        for (from, to) in cuts { world.mend(from, to) }
+        for (from, to) in cuts { world.healLink(from, to) }
         return stage.end()
     }
 }

@@ -29,7 +29,7 @@ extension Scenario {
         if stage.revision(stage.have(leader, .write("resent"))) == nil {
             stage.world.fail(.progress, "a client of a member without a leader was not redirected")
         }
-        for other in others { stage.world.mend(other, leader) }
+        for other in others { stage.world.healLink(other, leader) }
         return stage.end()
     }
 }

@@ -123,7 +123,7 @@ final class Stage {
     }
 
     func healPartitions() {
-        for (from, to) in self.cuts { self.world.mend(from, to) }
+        for (from, to) in self.cuts { self.world.healLink(from, to) }
         self.cuts = []
     }
 

@@ -1,8 +1,8 @@
 /// Something that happens at one moment of a simulation.
 ///
-/// Nodes and clients have indices, and flights handles. A node's life is one run of its process:
-/// what was planned for an earlier one does not happen. Plain values, so that planning an event
-/// allocates nothing.
+/// Nodes and clients have indices, and flights have handles. A node's life is one run of its
+/// process: what was planned for an earlier one does not happen. Plain values, so that planning an
+/// event allocates nothing.
 enum Event: Hashable {
     // Nodes.
     case tick(Int32, life: UInt32)

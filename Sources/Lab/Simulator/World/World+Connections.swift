@@ -143,7 +143,7 @@ extension World {
     }
 
     /// Ends one fault's cut of a direction; what waited comes through.
-    func mend(_ from: Int, _ to: Int) {
+    func healLink(_ from: Int, _ to: Int) {
         let link = Network.link(from, to)
         guard self.network.links[link].cuts > 0 else { return }
         self.network.links[link].cuts -= 1

@@ -155,8 +155,8 @@ extension World {
     private func healAbandoned() {
         for nodeIndex in self.abandoned {
             for other in self.nodes where other.index != nodeIndex {
-                self.mend(nodeIndex, other.index)
-                self.mend(other.index, nodeIndex)
+                self.healLink(nodeIndex, other.index)
+                self.healLink(other.index, nodeIndex)
             }
             if self.nodes[nodeIndex].state == .down {
                 self.start(nodeIndex, self.nodes[nodeIndex].life)

@@ -77,7 +77,7 @@ package struct Migration {
             LMDBDatabase.removeLeftovers(beside: path)
             build = try rows.build(beside: path, options)
             try checkSizes(rows.bytes, build.sizeOnDisk)
-            if recovered.wasTorn { try self.mend(recovered) }
+            if recovered.wasTorn { try self.repair(recovered) }
         } catch {
             throw DataError("\(error); \(self.directory.path) is still in etcd's format")
         }
@@ -136,7 +136,7 @@ package struct Migration {
             throw DataError("\(self.directory.path) \(state): \(error)")
         }
         // etcd mends less of a torn log, and takes the room for a next segment as it finds it.
-        try self.mend(recovered)
+        try self.repair(recovered)
         try self.disk.perform(steps)
         try rows.replaceFile()
         try self.finishMoveToEtcd()
@@ -194,8 +194,8 @@ package struct Migration {
         return found
     }
 
-    /// Does to the log what any start does; both stores read what comes of it.
-    private func mend(_ recovered: RecoveredLog) throws {
+    /// Repairs the log as any start would. Both stores can read the result.
+    private func repair(_ recovered: RecoveredLog) throws {
         if let torn = recovered.tornSegment { try self.disk.keepBroken(torn) }
         try self.disk.perform(recovered.steps)
     }

@@ -252,7 +252,7 @@ package struct ViolationStory: Sendable {
         else { return }
         self.time = words.history.operations[read].ret
         self.operations.append(read)
-        self.moments.append(words.answer(read, "answered without another lost write"))
+        self.moments.append(words.answer(read, "answered without one of the other lost writes"))
     }
 }
 

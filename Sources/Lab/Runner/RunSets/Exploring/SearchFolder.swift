@@ -48,7 +48,7 @@ struct SearchFolder: Sendable {
         if let difference = otherShard ?? stored.difference(from: record) {
             throw UnfitExperiment(
                 description:
-                    "\(path) has another search (\(difference)); resume it as it was begun, or choose another folder"
+                    "\(path) has another search (\(difference)); repeat its original command, or specify a new directory"
             )
         }
     }
