@@ -194,7 +194,7 @@ package struct Migration {
         return found
     }
 
-    /// Repairs the log as any start would. Both stores can read the result.
+    /// Repairs the log as any start would, in a way that both stores can read.
     private func repair(_ recovered: RecoveredLog) throws {
         if let torn = recovered.tornSegment { try self.disk.keepBroken(torn) }
         try self.disk.perform(recovered.steps)
