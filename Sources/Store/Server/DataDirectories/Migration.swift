@@ -135,7 +135,7 @@ package struct Migration {
             let state = isTernds ? "is still in ternd's format" : "keeps its v2 keys"
             throw DataError("\(self.directory.path) \(state): \(error)")
         }
-        // etcd mends less of a torn log, and takes the room for a next segment as it finds it.
+        // etcd repairs less of a torn log, and takes the room for a next segment as it finds it.
         try self.repair(recovered)
         try self.disk.perform(steps)
         try rows.replaceFile()
