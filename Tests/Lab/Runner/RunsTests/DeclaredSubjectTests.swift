@@ -47,7 +47,7 @@ import Verdicts
     private func run(declaring key: String, _ fault: String) async throws -> RunEvaluation {
         let shell = try Shell(
             experiment: """
-                workload: {kind: set}
+                workload: {kind: set, weights: {add: 1, list: 1}}
                 duration: 7s
                 rate: 20
                 clients: 3

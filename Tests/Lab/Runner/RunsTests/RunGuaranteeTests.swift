@@ -84,7 +84,6 @@ import Testing
         let history = try await self.run(
             """
             workload: {kind: users, weights: {change: 80}}
-            seed: 1
             rate: 50
             duration: 12s
             sequential: true

@@ -26,7 +26,7 @@ import Testing
             let steps = (0..<4).map { "- {at: \(100 + $0)ms, fault: kill n1, for: 1ms}\n" }
             try shell.write(
                 "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 16s\n"
-                    + "rate: 20\ncanary: false\nschedule:\n" + steps.joined(),
+                    + "rate: 20\ncanary: false\nseed: 1\nschedule:\n" + steps.joined(),
                 to: "try.yaml"
             )
             let run = try await shell.tern("run", "try.yaml", "--store", "tern")

@@ -75,6 +75,7 @@ import Testing
         kind: Experiment
         cluster: three
         rate: 40
+        seed: 1
         canary: false
         clients: 3
         duration: 3s

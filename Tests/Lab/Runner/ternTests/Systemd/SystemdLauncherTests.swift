@@ -47,7 +47,7 @@ import Testing
         try await TestBed.system.run(
             #"""
             printf '%s\n' 'apiVersion: tern/v1' 'kind: Experiment' 'cluster: three' 'rate: 20' 'duration: 12s' \
-                'expectations: {writeOutage: 3s}' >idle.yaml
+                'seed: 1' 'expectations: {writeOutage: 3s}' >idle.yaml
             (await grep -qs '"name":"load"' run/history.jsonl
                 pids=$(grep '"state":"ready"' run/history.jsonl | grep -o '"pid":[0-9]*' | cut -d: -f2 | head -2)
                 sleep 1; kill -STOP $pids; sleep 6; kill -CONT $pids) &

@@ -36,7 +36,7 @@ enum TestBed: String, CaseIterable {
         supervisor() { tern ps | sed -n 's/.*supervisor pid //p'; }
         # experiment DURATION STEP...
         experiment() {
-            printf 'apiVersion: tern/v1\nkind: Experiment\ncluster: three\nrate: 20\nclients: 3\ncanary: false\n'
+            printf 'apiVersion: tern/v1\nkind: Experiment\ncluster: three\nrate: 20\nclients: 3\ncanary: false\nseed: 1\n'
             printf 'duration: %s\nexpectations: {linearizable: true, lostAcks: 0}\nschedule:\n' "$1"
             printf '  - %s\n' "${@:2}"
         }
