@@ -7,10 +7,15 @@ import TestSupport
 import Testing
 
 @Suite struct ServiceTests {
-    private func shell(_ experiment: String, dependency: String = "sleep 100") throws -> Shell {
+    private func shell(
+        _ experiment: String,
+        dependency: String = "sleep 100",
+        seed: Int = 1
+    ) throws -> Shell {
         let shell = try Shell(
             experiment: "rate: 50\nclients: 2\n" + experiment,
-            cluster: "./own.yaml"
+            cluster: "./own.yaml",
+            seed: seed
         )
         try shell.write(
             """
@@ -31,12 +36,12 @@ import Testing
         let shell = try self.shell(
             """
             duration: 3s
-            seed: 2
             programs:
               - {name: web, command: [sh, -c, 'sleep 0.2; echo web >>order; echo up; sleep 100'], ready: {output: up}, service: true}
               - {name: job, command: [sh, -c, 'echo job >>order; sleep 100'], service: true}
             nemesis: {weights: {kill: 1, pause: 1, slow-cpu: 1}, targets: [web1, db], interval: 500ms, duration: 200ms, quiet: 900ms}
-            """
+            """,
+            seed: 2
         )
         let faults = try await shell.run(store: "tern").faults
         #expect(try Files.readText(shell.path("order")).hasPrefix("db\nweb\njob\n"))

@@ -11,10 +11,15 @@ extension Shell {
     ///
     /// The canary does not slow down on a busy machine, and would crowd out a short workload.
     /// The seed is fixed, because a short workload may by chance draw a rare action only during a fault.
-    init(experiment: String, cluster: String = "three", hasCanary: Bool = false) throws {
+    init(
+        experiment: String,
+        cluster: String = "three",
+        hasCanary: Bool = false,
+        seed: Int = 1
+    ) throws {
         try self.init()
         let head =
-            "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\ncanary: \(hasCanary)\nseed: 1\n"
+            "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\ncanary: \(hasCanary)\nseed: \(seed)\n"
         try self.write(head + experiment, to: "try.yaml")
     }
 
