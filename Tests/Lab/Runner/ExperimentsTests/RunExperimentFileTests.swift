@@ -371,6 +371,25 @@ import Workloads
         #expect(error?.problems.map(\.position.line) == [4, 6, 7, 8])
     }
 
+    @Test func `another mistake does not make a program's instance an unknown member`() throws {
+        let directory = try TemporaryDirectory()
+        let file = "\(directory.path)/try.yaml"
+        let cluster = "apiVersion: tern/v1\nkind: Cluster\nname: three\nmembers: 3\n"
+        let text =
+            Self.head + """
+                rat: 3
+                programs: [{name: web, command: [cat]}]
+                schedule:
+                  - {at: 1s, fault: kill web1}
+                  - {at: 2s, fault: kill app2}
+                  - {at: 3s, fault: kill job1}
+                """
+        try Files.writeAtomically(Array(cluster.utf8), to: "\(directory.path)/three.yaml")
+        try Files.writeAtomically(Array(text.utf8), to: file)
+        let error = #expect(throws: YAMLError.self) { try Experiment.load(file) }
+        #expect(error?.problems.map(\.position.line) == [4, 9])
+    }
+
     @Test func `a run that is too short for a whole fault is accepted`() throws {
         let text = Self.head + "duration: 8s\nnemesis: {weights: {kill: 1}}\n"
         let experiment = try Self.withExperiment(text) { try Experiment.load($0) }

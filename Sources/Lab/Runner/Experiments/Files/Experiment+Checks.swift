@@ -264,8 +264,13 @@ extension WorkloadOptions {
 }
 
 extension Experiment {
+    /// The names in the file that are unknown, whichever program and instances the command line adds.
     func unknownMembers(in cluster: ClusterSpec) -> [YAMLProblem] {
-        self.unknownMembers(
+        var experiment = self
+        for program in self.programs + [Program()] {
+            experiment.mentions.removeAll { program.isInstanceName($0.member) }
+        }
+        return experiment.unknownMembers(
             cluster.name,
             cluster.members.map(\.name),
             cluster.serviceNames,

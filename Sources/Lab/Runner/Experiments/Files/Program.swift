@@ -21,6 +21,11 @@ package struct Program: Sendable, Hashable {
 
     package var names: [String] { (1...self.count).map { "\(self.service.name)\($0)" } }
     package var text: String { ShellWord.line(self.service.command) }
+
+    /// Whether a name is the program's name and a number, even one above `count`.
+    func isInstanceName(_ name: String) -> Bool {
+        name.hasPrefix(self.service.name) && Int(name.dropFirst(self.service.name.count)) != nil
+    }
 }
 
 extension Experiment {
@@ -84,10 +89,7 @@ extension Experiment {
         for program in self.programs {
             _ = try program.service.located()
             let name = program.service.name
-            guard
-                let missing = self.mentions.first(where: {
-                    $0.member.hasPrefix(name) && Int($0.member.dropFirst(name.count)) != nil
-                })
+            guard let missing = self.mentions.first(where: { program.isInstanceName($0.member) })
             else { continue }
             throw UnfitExperiment(
                 description:
