@@ -325,6 +325,10 @@ import Workloads
             "4:21: clientPinning names \"n9\", but cluster three has the members n1, n2, n3"
         ),
         (
+            "clientPinning: [web1]\nprograms: [{name: web, command: [cat]}]",
+            "4:17: clientPinning names \"web1\", but cluster three has the members n1, n2, n3"
+        ),
+        (
             "schedule: [{at: 1s, fault: cut n1 n8}]",
             "4:28: the fault \"cut n1 n8\" names \"n8\", but cluster three has the members "
                 + "n1, n2, n3"
@@ -383,11 +387,12 @@ import Workloads
                   - {at: 1s, fault: kill web1}
                   - {at: 2s, fault: kill app2}
                   - {at: 3s, fault: kill job1}
+                clientPinning: [web1]
                 """
         try Files.writeAtomically(Array(cluster.utf8), to: "\(directory.path)/three.yaml")
         try Files.writeAtomically(Array(text.utf8), to: file)
         let error = #expect(throws: YAMLError.self) { try Experiment.load(file) }
-        #expect(error?.problems.map(\.position.line) == [4, 9])
+        #expect(error?.problems.map(\.position.line) == [4, 9, 10])
     }
 
     @Test func `a run that is too short for a whole fault is accepted`() throws {

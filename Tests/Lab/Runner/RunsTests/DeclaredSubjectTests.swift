@@ -44,6 +44,7 @@ import Verdicts
             print(json.dumps({"id": request["id"], "outcome": "ok", **result}), flush=True)
         """
 
+    /// Half of the requests are reads, so that some fall outside the fault with any seed.
     private func run(declaring key: String, _ fault: String) async throws -> RunEvaluation {
         let shell = try Shell(
             experiment: """

@@ -10,7 +10,7 @@ extension Shell {
     /// A shell with the experiment file `try.yaml`, made of these lines.
     ///
     /// The canary does not slow down on a busy machine, and would crowd out a short workload.
-    /// The seed is fixed, because a short workload may by chance draw a rare action only during a fault.
+    /// The seed is fixed, because a short run may by chance send all its reads during a fault.
     init(
         experiment: String,
         cluster: String = "three",

@@ -264,11 +264,13 @@ extension WorkloadOptions {
 }
 
 extension Experiment {
-    /// The names in the file that are unknown, whichever program and instances the command line adds.
+    /// The unknown names in the file, except those that look like instances.
+    ///
+    /// `adaptToPrograms` checks those, since the command line may add the default program or change its count.
     func unknownMembers(in cluster: ClusterSpec) -> [YAMLProblem] {
         var experiment = self
         for program in self.programs + [Program()] {
-            experiment.mentions.removeAll { program.isInstanceName($0.member) }
+            experiment.mentions.removeAll { $0.looksLikeInstance(of: program) }
         }
         return experiment.unknownMembers(
             cluster.name,
@@ -289,8 +291,7 @@ extension Experiment {
             names += schedule.roster(from: members, service: service).names
         }
         return self.mentions.filter {
-            !names.contains($0.member)
-                && ($0.subject == "clientPinning" || !dependencies.contains($0.member))
+            !names.contains($0.member) && !($0.allowsAnyProcess && dependencies.contains($0.member))
         }
         .map { $0.problem(cluster: cluster, members: members) }
     }

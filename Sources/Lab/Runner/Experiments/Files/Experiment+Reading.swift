@@ -130,7 +130,12 @@ extension Experiment {
         self.pinning = value.items.compactMap(\.string)
         self.mentions += value.items.compactMap { item in
             item.string.map {
-                Mention(member: $0, subject: "clientPinning", position: item.position)
+                Mention(
+                    member: $0,
+                    subject: "clientPinning",
+                    position: item.position,
+                    allowsAnyProcess: false
+                )
             }
         }
     }

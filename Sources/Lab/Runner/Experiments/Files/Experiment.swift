@@ -76,6 +76,8 @@ package struct Experiment: Sendable, Hashable {
         /// What names it, as the beginning of a sentence.
         var subject: String
         var position: SourcePosition
+        /// Whether it may also name a dependency or a program's instance, as a fault may.
+        var allowsAnyProcess = true
     }
 
     package init(name: String, file: String, clusterFile: String) {

@@ -21,10 +21,14 @@ package struct Program: Sendable, Hashable {
 
     package var names: [String] { (1...self.count).map { "\(self.service.name)\($0)" } }
     package var text: String { ShellWord.line(self.service.command) }
+}
 
-    /// Whether a name is the program's name and a number, even one above `count`.
-    func isInstanceName(_ name: String) -> Bool {
-        name.hasPrefix(self.service.name) && Int(name.dropFirst(self.service.name.count)) != nil
+extension Experiment.Mention {
+    /// Whether it may name an instance, and is the program's name with any number.
+    func looksLikeInstance(of program: Program) -> Bool {
+        let name = program.service.name
+        return self.allowsAnyProcess && self.member.hasPrefix(name)
+            && Int(self.member.dropFirst(name.count)) != nil
     }
 }
 
@@ -85,11 +89,11 @@ extension Experiment {
         }
         guard !self.programs.isEmpty else { return }
         let instances = self.instances
-        self.mentions.removeAll { instances.contains($0.member) && $0.subject != "clientPinning" }
+        self.mentions.removeAll { instances.contains($0.member) && $0.allowsAnyProcess }
         for program in self.programs {
             _ = try program.service.located()
             let name = program.service.name
-            guard let missing = self.mentions.first(where: { program.isInstanceName($0.member) })
+            guard let missing = self.mentions.first(where: { $0.looksLikeInstance(of: program) })
             else { continue }
             throw UnfitExperiment(
                 description:
