@@ -121,7 +121,8 @@ import Testing
             cluster 'members: 3' 'launcher: systemd' 'store: {kind: tern}' 'systemd: {restart: always,
               restartDelay: 1s, startLimitBurst: 2, startLimitInterval: 1h}' >lab.yaml
             experiment 12s '{at: 1s, fault: "kill n2"}' '{at: 6s, fault: "kill n2"}' >twice.yaml
-            exits 0 run twice.yaml --cluster lab.yaml --out run
+            exits 2 run twice.yaml --cluster lab.yaml --out run
+            shows 'n2 reached the start limit'
             grep -q 'then restart 1 by systemd' run/report.html
             grep -q 'start limit reached after 1 restart' run/report.html
             """#
