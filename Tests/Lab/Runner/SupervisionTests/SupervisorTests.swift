@@ -282,7 +282,7 @@ private struct Prepared {
         await #expect {
             try await supervisor.client.status()
         } throws: { error in
-            (error as? ControlError)?.isUnreachable == true
+            "\(error)".hasPrefix("cannot connect to the supervisor")
         }
     }
 

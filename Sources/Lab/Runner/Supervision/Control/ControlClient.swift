@@ -20,10 +20,7 @@ package struct ControlClient: Sendable {
         for try await response in self.responses(to: request) {
             return response
         }
-        throw ControlError(
-            "the supervisor at \(self.path) closed the connection",
-            isUnreachable: true
-        )
+        throw ControlError("the supervisor at \(self.path) closed the connection")
     }
 
     package func status() async throws -> ClusterStatus {
@@ -115,10 +112,7 @@ package struct ControlClient: Sendable {
                     }
                 }
         } catch {
-            throw ControlError(
-                "cannot connect to the supervisor at \(self.path)",
-                isUnreachable: true
-            )
+            throw ControlError("cannot connect to the supervisor at \(self.path)")
         }
     }
 }

@@ -71,7 +71,9 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case events
     /// Begin a read-only session: log in for requests that change nothing; answered by `done`.
     case beginReadOnlySession(login: [String: String])
-    /// End a read-only session; answered by `done` if the supervisor has ended too, because it has served nothing else.
+    /// End a read-only session, and a supervisor that has served nothing else; answered by `done`.
+    ///
+    /// A supervisor that is already ending refuses it.
     case endReadOnlySession
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
     case down(isOrderly: Bool)
@@ -146,11 +148,9 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
 package struct ControlError: ExitCoded, Hashable {
     package let description: String
     package let exitCode: Int32
-    package let isUnreachable: Bool
 
-    package init(_ description: String, exitCode: Int32 = 3, isUnreachable: Bool = false) {
+    package init(_ description: String, exitCode: Int32 = 3) {
         self.description = description
         self.exitCode = exitCode
-        self.isUnreachable = isUnreachable
     }
 }

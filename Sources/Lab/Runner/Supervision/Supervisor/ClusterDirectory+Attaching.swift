@@ -4,6 +4,11 @@ import ClusterModel
 import LabPlatform
 import Platform
 
+/// The supervisor of an installed cluster has ended, or begun to, while a command needed it.
+private struct SupervisorEnded: Error {
+    let description: String
+}
+
 extension ClusterDirectory {
     /// The cluster's name, as its directory is called in the catalog.
     package var name: String {
@@ -35,47 +40,85 @@ extension ClusterDirectory {
     ///
     /// An installed cluster gets one if it has none, or if another operator has changed the cluster.
     package func runningClient() async throws -> ControlClient {
-        try await self.client(after: .login(SSHLogin.own))
-    }
-
-    /// Gives `body` a client for requests that change nothing; a supervisor that had only those then ends.
-    package func withReadOnlySession<Value>(
-        _ body: (ControlClient) async throws -> Value
-    ) async throws -> Value {
-        let client = try await self.client(after: .beginReadOnlySession(login: SSHLogin.own))
-        let supervision = self.supervision()
-        do {
-            let value = try await body(client)
-            await self.endReadOnlySession(at: supervision)
-            return value
-        } catch {
-            await self.endReadOnlySession(at: supervision)
-            throw error
+        try await self.retryingIfSupervisorEnds {
+            try await self.client(after: .login(SSHLogin.own))
         }
     }
 
-    private func endReadOnlySession(at supervision: Supervision) async {
-        guard self.isInstalled, case .running(let record) = supervision, record.supervisor.isAlive,
-            (try? await self.client.send(.endReadOnlySession)) != nil
-        else { return }
-        await pollUntil(within: .seconds(2), every: .milliseconds(5)) { !record.supervisor.isAlive }
+    /// Gives `body` a client for requests that change nothing; a supervisor that had only those then ends.
+    ///
+    /// `body` runs again if the supervisor of an installed cluster ends in the meantime.
+    package func withReadOnlySession<Value>(
+        _ body: (ControlClient) async throws -> Value
+    ) async throws -> Value {
+        try await self.retryingIfSupervisorEnds {
+            let client = try await self.client(after: .beginReadOnlySession(login: SSHLogin.own))
+            let supervision = self.supervision()
+            let value: Value
+            do {
+                value = try await body(client)
+            } catch {
+                try await self.endReadOnlySession(at: supervision)
+                throw error
+            }
+            try await self.endReadOnlySession(at: supervision)
+            return value
+        }
     }
 
-    /// The supervisor uses this command's ssh from now on.
-    private func logIn(_ request: ControlRequest) async -> Bool {
-        guard self.isSupervised, (try? self.cluster())?.usesSystemd == true else { return false }
-        return (try? await self.client.send(request)) != nil
+    /// Other commands end the supervisor of an installed cluster at any time: after a read-only
+    /// session of their own, or to replace it.
+    private func retryingIfSupervisorEnds<Value>(
+        _ body: () async throws -> Value
+    ) async throws -> Value {
+        var firstFailure: ContinuousClock.Instant?
+        while true {
+            do {
+                return try await body()
+            } catch let error as SupervisorEnded {
+                let since = firstFailure ?? .now
+                guard ContinuousClock.now < since + .seconds(30) else {
+                    throw ControlError(error.description)
+                }
+                firstFailure = since
+                try await Task.sleep(for: .milliseconds(50))
+            }
+        }
     }
 
+    /// Throws if the supervisor has not lasted for the whole session, because its answers may then be wrong.
+    private func endReadOnlySession(at supervision: Supervision) async throws {
+        guard self.isInstalled else { return }
+        guard case .running(let record) = supervision, record.supervisor.isAlive else {
+            throw SupervisorEnded(description: "the supervisor of \(self.name) has ended")
+        }
+        try await self.sendUnlessEnded(.endReadOnlySession)
+        await pollUntil(within: .seconds(2), every: .milliseconds(5)) {
+            self.isSupervised || !record.supervisor.isAlive
+        }
+    }
+
+    /// Sends a request that a supervisor refuses only when it is ending.
+    private func sendUnlessEnded(_ request: ControlRequest) async throws(SupervisorEnded) {
+        do {
+            try await self.client.send(request)
+        } catch {
+            throw SupervisorEnded(description: "\(error)")
+        }
+    }
+
+    /// After `login`, the supervisor uses this command's ssh.
     private func client(after login: ControlRequest) async throws -> ControlClient {
         try await self.refresh()
         try self.checkIsNotBetweenUnits()
         try await self.detachOtherProgram()
         try self.checkSupervisorRelease()
-        if await !self.logIn(login), self.isInstalled {
-            // A supervisor that refuses the login is about to end.
-            await pollUntil(within: .seconds(10)) { !self.isSupervised }
+        if self.isInstalled {
             try await self.attach(with: login)
+            return self.client
+        }
+        if self.isSupervised, (try? self.cluster())?.usesSystemd == true {
+            _ = try? await self.client.send(login)
         }
         switch self.supervision() {
         case .running:
@@ -185,7 +228,7 @@ extension ClusterDirectory {
         _ = try await SupervisorProcess.start(in: self, ownership: .detached)
     }
 
-    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
+    /// Logs in to the supervisor of installed units, and starts one if there is none.
     private func attach(with login: ControlRequest) async throws {
         do {
             try await self.startSupervisorIfNone()
@@ -193,18 +236,6 @@ extension ClusterDirectory {
             // Another command may have been faster. If it was interrupted, its supervisor exits again.
             try await self.startSupervisorIfNone()
         }
-        _ = await self.logIn(login)
-        try await pollUntil(within: .seconds(3)) {
-            let status = try await self.client.status()
-            // On a busy machine, the first request to a healthy member can time out.
-            let isSeen = status.members.allSatisfy { member in
-                guard let observation = member.observation else {
-                    return !member.process.state.hasProcess
-                }
-                return observation.isReachable || member.process.state != .running
-            }
-            let claims = status.members.contains { $0.observation?.claimsToLead == true }
-            return isSeen && (!claims || !status.leader.isEmpty)
-        }
+        try await self.sendUnlessEnded(login)
     }
 }

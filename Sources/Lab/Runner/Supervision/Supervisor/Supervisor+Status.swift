@@ -15,6 +15,22 @@ extension MemberSnapshot {
 }
 
 extension Supervisor {
+    /// Gives the observer a moment to hear from the members that already run.
+    func awaitFirstObservation() async {
+        await pollUntil(within: .seconds(3)) {
+            let status = await self.status()
+            // On a busy machine, the first request to a healthy member can time out.
+            let isSeen = status.members.allSatisfy { member in
+                guard let observation = member.observation else {
+                    return !member.process.state.hasProcess
+                }
+                return observation.isReachable || member.process.state != .running
+            }
+            let claims = status.members.contains { $0.observation?.claimsToLead == true }
+            return isSeen && (!claims || !status.leader.isEmpty)
+        }
+    }
+
     /// The observer's answers without those of members whose process has ended since.
     ///
     /// The observer asks now and then; the launcher knows at once who has no process.

@@ -31,6 +31,8 @@ actor Supervisor {
     private var processes: [String: ProcessIdentity] = [:]
     /// The completion of an operation that an earlier supervisor left unfinished.
     private var resumption: (fault: Fault, task: Task<Void, any Error>)?
+    /// Logins to an installed cluster wait for this, so that no command takes a running member for silent.
+    private var firstObservation: Task<Void, Never>?
     private var isEnding = false
     private var use = Use.readOnly
     private var readOnlySessions = 0
@@ -113,7 +115,11 @@ actor Supervisor {
             try? Files.remove(ResolvedCluster.staged(path))
         }
         // A read-only session on an installed cluster changes nothing.
-        if cluster.isInstalled != true || self.isOwnedByRun { await self.beginChanges() }
+        if cluster.isInstalled != true || self.isOwnedByRun {
+            await self.beginChanges()
+        } else {
+            self.firstObservation = Task { await self.awaitFirstObservation() }
+        }
     }
 
     /// The first call continues the unfinished operation.
@@ -123,22 +129,27 @@ actor Supervisor {
         if let pending = await self.roster.cluster.pendingOperation { self.resume(pending) }
     }
 
-    /// Returns whether it may end, because this was the last read-only session and nothing else was asked of it.
-    func endReadOnlySession() -> Bool {
-        self.readOnlySessions -= 1
+    /// Returns whether it must end, because it has served only read-only sessions, and those are over.
+    ///
+    /// It then refuses further logins.
+    func endIfUnused() -> Bool {
         guard self.use == .readOnly, self.readOnlySessions == 0 else { return false }
         self.use = .ended
         return true
     }
 
+    private func checkIsNotEnding() throws(ControlError) {
+        guard self.use == .ended || self.isEnding else { return }
+        throw ControlError("the supervisor of \(self.name) is ending")
+    }
+
     private func logIn(with variables: [String: String], isReadOnly: Bool) async throws {
-        guard self.use != .ended, !self.isEnding else {
-            throw ControlError("the supervisor of \(self.name) is ending")
-        }
+        try self.checkIsNotEnding()
         if isReadOnly { self.readOnlySessions += 1 } else { await self.beginChanges() }
         // A command without an agent, such as a monitor's status, must not cut off an operation.
         let isOperating = await self.faults.activeRecords.contains { $0.fault.operation != nil }
         if !isOperating { SSHLogin.adopt(variables) }
+        await self.firstObservation?.value
     }
 
     private func resume(_ pending: PendingOperation) {
@@ -420,7 +431,10 @@ extension Supervisor {
             try await self.logIn(with: variables, isReadOnly: true)
         case .resume:
             try await self.finishPendingOperation()
-        case .events, .down, .endReadOnlySession:
+        case .endReadOnlySession:
+            try self.checkIsNotEnding()
+            self.readOnlySessions -= 1
+        case .events, .down:
             preconditionFailure("the connection answers \(request) itself")
         }
         return .done

@@ -113,8 +113,9 @@ package struct SupervisorMain: Sendable {
                     try await answer(.event(event))
                 }
             case .endReadOnlySession:
-                guard await supervisor.endReadOnlySession() else {
-                    return try await answer(.refused(sentence: "it is in use", exitCode: 3))
+                let response = await supervisor.answer(request)
+                guard response == .done, await supervisor.endIfUnused() else {
+                    return try await answer(response)
                 }
                 await Self.answer(.down(isOrderly: true), supervisor, end, answer)
             case .down(let isOrderly):

@@ -68,6 +68,44 @@ import Testing
         )
     }
 
+    @Test(arguments: ["status", "stop n3"])
+    func `a command goes on if a status ends the supervisor that it started`(
+        command: String
+    ) async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml
+                leave
+                tern \#(command) &
+                slow=$!
+                # It is paused before it logs in, or on a busy machine a little later.
+                for _ in {1..500}; do if pgrep -P $slow -f supervise; then break; fi; done
+                pkill -STOP -P $$ -x tern || true
+                exits 0 status
+                pkill -CONT -P $$ -x tern || true
+                wait $slow
+                """#
+        )
+    }
+
+    @Test func `a status goes on if its supervisor is ended`() async throws {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml
+                leave
+                # A new supervisor waits for the answer of a paused member.
+                systemctl kill -s STOP tern-lab-n3
+                tern status >out 2>&1 &
+                await test -e state/tern/clusters/lab/supervisor.json
+                pkill -P $! -x tern || true
+                wait $!
+                shows '^n3 '
+                """#
+        )
+    }
+
     @Test(arguments: [
         "restart n1", "upgrade n1 --store tern --binary /srv/patched --yes", "replace n1 --yes",
     ])
