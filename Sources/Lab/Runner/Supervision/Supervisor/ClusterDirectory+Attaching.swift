@@ -114,7 +114,8 @@ extension ClusterDirectory {
         try await self.detachOtherProgram()
         try self.checkSupervisorRelease()
         if self.isInstalled {
-            try await self.attach(with: login)
+            try await self.startSupervisorIfNone()
+            try await self.sendUnlessEnded(login)
             return self.client
         }
         if self.isSupervised, (try? self.cluster())?.usesSystemd == true {
@@ -225,17 +226,10 @@ extension ClusterDirectory {
         try await self.awaitStartingSupervisor()
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
         guard !self.isSupervised else { return }
-        _ = try await SupervisorProcess.start(in: self, ownership: .detached)
-    }
-
-    /// Logs in to the supervisor of installed units, and starts one if there is none.
-    private func attach(with login: ControlRequest) async throws {
         do {
-            try await self.startSupervisorIfNone()
-        } catch {
-            // Another command may have been faster. If it was interrupted, its supervisor exits again.
-            try await self.startSupervisorIfNone()
+            _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+        } catch is SupervisorExists {
+            // Another command was faster.
         }
-        try await self.sendUnlessEnded(login)
     }
 }

@@ -58,7 +58,10 @@ package struct SupervisorMain: Sendable {
             throw ControlError("\(self.directory.path) is not a cluster directory")
         }
         guard let lock = try await self.takeLock() else {
-            throw ControlError("cluster \(cluster.name) already has a supervisor")
+            throw ControlError(
+                "cluster \(cluster.name) already has a supervisor",
+                exitCode: SupervisorExists.supervisorExitCode
+            )
         }
         defer { withExtendedLifetime(lock) {} }
         try Subreaper.become()

@@ -1,7 +1,17 @@
 import Launchers
+import Basics
 import ClusterModel
 package import Clusters
 package import Platform
+
+/// A supervisor could not start, because another one holds the cluster's lock.
+package struct SupervisorExists: ExitCoded {
+    /// How that supervisor tells its starter: `EX_TEMPFAIL`.
+    static let supervisorExitCode: Int32 = 75
+
+    package let description: String
+    package let exitCode: Int32 = 3
+}
 
 /// A supervisor as its starter sees it.
 package final class SupervisorProcess: Sendable {
@@ -35,7 +45,7 @@ package final class SupervisorProcess: Sendable {
     ///   - reservation: The cluster's ports, which the supervisor goes on holding.
     ///   - executable: The `tern` to run; this process's own file when nil.
     /// - Returns: The running supervisor.
-    /// - Throws: `ControlError` with the supervisor's own sentence when it could not start.
+    /// - Throws: `SupervisorExists`, or `ControlError` with the supervisor's own sentence.
     package static func start(
         in directory: ClusterDirectory,
         ownership: Ownership,
@@ -106,7 +116,9 @@ package final class SupervisorProcess: Sendable {
             }
         }
         if text == "ready" { return }
-        _ = await self.process.wait()
+        if await self.process.wait() == .exited(SupervisorExists.supervisorExitCode) {
+            throw SupervisorExists(description: text)
+        }
         let fallback =
             "the supervisor exited before it was ready; see \(directory.supervisorLogPath)"
         throw ControlError(text.isEmpty ? fallback : text)
