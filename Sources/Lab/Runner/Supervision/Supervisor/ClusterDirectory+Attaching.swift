@@ -4,11 +4,6 @@ import ClusterModel
 import LabPlatform
 import Platform
 
-/// The supervisor of an installed cluster has ended, or begun to, while a command needed it.
-private struct SupervisorEnded: Error {
-    let description: String
-}
-
 extension ClusterDirectory {
     /// The cluster's name, as its directory is called in the catalog.
     package var name: String {
@@ -36,94 +31,19 @@ extension ClusterDirectory {
             """
     }
 
-    /// A client of the cluster's supervisor.
-    ///
-    /// An installed cluster gets one if it has none, or if another operator has changed the cluster.
-    package func runningClient() async throws -> ControlClient {
-        try await self.retryingIfSupervisorEnds {
-            try await self.client(after: .login(SSHLogin.own))
-        }
-    }
-
-    /// Gives `body` a client for requests that change nothing; a supervisor that had only those then ends.
-    ///
-    /// `body` runs again if the supervisor of an installed cluster ends in the meantime.
-    package func withReadOnlySession<Value>(
-        _ body: (ControlClient) async throws -> Value
-    ) async throws -> Value {
-        try await self.retryingIfSupervisorEnds {
-            let client = try await self.client(after: .beginReadOnlySession(login: SSHLogin.own))
-            let supervision = self.supervision()
-            let value: Value
-            do {
-                value = try await body(client)
-            } catch {
-                try await self.endReadOnlySession(at: supervision)
-                throw error
-            }
-            try await self.endReadOnlySession(at: supervision)
-            return value
-        }
-    }
-
-    /// Other commands end the supervisor of an installed cluster at any time: after a read-only
-    /// session of their own, or to replace it.
-    private func retryingIfSupervisorEnds<Value>(
-        _ body: () async throws -> Value
-    ) async throws -> Value {
-        var firstFailure: ContinuousClock.Instant?
-        while true {
-            do {
-                return try await body()
-            } catch let error as SupervisorEnded {
-                let since = firstFailure ?? .now
-                guard ContinuousClock.now < since + .seconds(30) else {
-                    throw ControlError(error.description)
-                }
-                firstFailure = since
-                try await Task.sleep(for: .milliseconds(50))
-            }
-        }
-    }
-
-    /// Throws if the supervisor has not lasted for the whole session, because its answers may then be wrong.
-    private func endReadOnlySession(at supervision: Supervision) async throws {
-        guard self.isInstalled else { return }
-        guard case .running(let record) = supervision, record.supervisor.isAlive else {
-            throw SupervisorEnded(description: "the supervisor of \(self.name) has ended")
-        }
-        try await self.sendUnlessEnded(.endReadOnlySession)
-        await pollUntil(within: .seconds(2), every: .milliseconds(5)) {
-            self.isSupervised || !record.supervisor.isAlive
-        }
-    }
-
-    /// Sends a request that a supervisor refuses only when it is ending.
-    private func sendUnlessEnded(_ request: ControlRequest) async throws(SupervisorEnded) {
-        do {
-            try await self.client.send(request)
-        } catch {
-            throw SupervisorEnded(description: "\(error)")
-        }
-    }
-
-    /// After `login`, the supervisor uses this command's ssh.
-    private func client(after login: ControlRequest) async throws -> ControlClient {
+    /// Brings the cached record up to date, and throws if this release cannot use the cluster now.
+    func prepareForLogin() async throws {
         try await self.refresh()
         try self.checkIsNotBetweenUnits()
         try await self.detachOtherProgram()
         try self.checkSupervisorRelease()
-        if self.isInstalled {
-            try await self.startSupervisorIfNone()
-            try await self.sendUnlessEnded(login)
-            return self.client
-        }
-        if self.isSupervised, (try? self.cluster())?.usesSystemd == true {
-            _ = try? await self.client.send(login)
-        }
+    }
+
+    /// Throws unless the cluster has a supervisor.
+    func checkIsUp() throws(ControlError) {
         switch self.supervision() {
         case .running:
-            return self.client
+            return
         case .stale where (try? self.cluster())?.usesSystemd == true:
             throw ControlError(
                 "the supervisor of \(self.name) was killed; its members still run, and their hosts end"
@@ -222,7 +142,7 @@ extension ClusterDirectory {
         try self.cleanUpAfterDeath(of: record)
     }
 
-    private func startSupervisorIfNone() async throws {
+    func startSupervisorIfNone() async throws {
         try await self.awaitStartingSupervisor()
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
         guard !self.isSupervised else { return }

@@ -129,10 +129,10 @@ actor Supervisor {
         if let pending = await self.roster.cluster.pendingOperation { self.resume(pending) }
     }
 
-    /// Returns whether it must end, because it has served only read-only sessions, and those are over.
+    /// Refuses all further logins if it has served only read-only sessions, and those are over.
     ///
-    /// It then refuses further logins.
-    func endIfUnused() -> Bool {
+    /// Returns whether that is so. The caller must then end the supervisor.
+    func closeIfUnused() -> Bool {
         guard self.use == .readOnly, self.readOnlySessions == 0 else { return false }
         self.use = .ended
         return true
@@ -150,6 +150,7 @@ actor Supervisor {
         let isOperating = await self.faults.activeRecords.contains { $0.fault.operation != nil }
         if !isOperating { SSHLogin.adopt(variables) }
         await self.firstObservation?.value
+        try self.checkIsNotEnding()
     }
 
     private func resume(_ pending: PendingOperation) {
@@ -191,6 +192,7 @@ actor Supervisor {
     func end(isOrderly: Bool) async {
         guard !self.isEnding else { return }
         self.isEnding = true
+        self.firstObservation?.cancel()
         await self.roster.end(isOrderly: isOrderly, logsSteps: !self.isOwnedByRun)
         for follower in self.followers { await follower.value }
         try? self.directory.removeTraces()

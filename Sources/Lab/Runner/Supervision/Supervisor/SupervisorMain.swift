@@ -117,7 +117,7 @@ package struct SupervisorMain: Sendable {
                 }
             case .endReadOnlySession:
                 let response = await supervisor.answer(request)
-                guard response == .done, await supervisor.endIfUnused() else {
+                guard response == .done, await supervisor.closeIfUnused() else {
                     return try await answer(response)
                 }
                 await Self.answer(.down(isOrderly: true), supervisor, end, answer)

@@ -6,7 +6,7 @@ package import Platform
 
 /// A supervisor could not start, because another one holds the cluster's lock.
 package struct SupervisorExists: ExitCoded {
-    /// How that supervisor tells its starter: `EX_TEMPFAIL`.
+    /// The supervisor that could not start exits with `EX_TEMPFAIL`.
     static let supervisorExitCode: Int32 = 75
 
     package let description: String

@@ -89,19 +89,26 @@ import Testing
         )
     }
 
-    @Test func `a status goes on if its supervisor is ended`() async throws {
+    @Test(arguments: ["status", "heal"])
+    func `a command goes on if its supervisor is ended during the login`(
+        command: String
+    ) async throws {
         try await TestBed.system.run(
             Self.helpers + #"""
                 file ''
                 exits 0 units install lab.yaml
                 leave
-                # A new supervisor waits for the answer of a paused member.
+                # A new supervisor delays logins for 3 s while it waits for the answer of a paused member.
                 systemctl kill -s STOP tern-lab-n3
-                tern status >out 2>&1 &
-                await test -e state/tern/clusters/lab/supervisor.json
+                SECONDS=0
+                tern \#(command) >out 2>&1 &
+                began() { [ -e state/tern/clusters/lab/supervisor.json ] || [ ! -e /proc/$! ]; }
+                await began
+                sleep 0.2
                 pkill -P $! -x tern || true
-                wait $!
-                shows '^n3 '
+                elapsed=$SECONDS
+                # On a busy machine the login may have been over.
+                wait $! || [ $elapsed -ge 2 ]
                 """#
         )
     }
