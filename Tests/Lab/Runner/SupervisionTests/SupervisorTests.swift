@@ -192,7 +192,8 @@ private struct Prepared {
         await #expect {
             try await prepared.supervise()
         } throws: { error in
-            (error as? SupervisorExists)?.description == "cluster tested already has a supervisor"
+            (error as? SupervisorNotNeeded)?.description
+                == "cluster tested already has a supervisor"
         }
         #expect(first.process.identity.isAlive)
         await first.end(isOrderly: false)

@@ -147,9 +147,9 @@ extension ClusterDirectory {
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
         guard !self.isSupervised else { return }
         do {
-            _ = try await SupervisorProcess.start(in: self, ownership: .detached)
-        } catch is SupervisorExists {
-            // Another command was faster.
+            _ = try await SupervisorProcess.start(in: self, ownership: .onDemand)
+        } catch is SupervisorNotNeeded {
+            // Another command was faster, and the login finds out what it has done.
         }
     }
 }

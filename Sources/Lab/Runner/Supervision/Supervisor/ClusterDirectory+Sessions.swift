@@ -70,15 +70,11 @@ extension ClusterDirectory {
 
     /// The supervisor uses this command's ssh from now on.
     ///
-    /// Returns the supervisor if the cluster is installed.
+    /// Returns the supervisor, or nil for a cluster without systemd, which needs no login.
     private func logIn(_ login: ControlRequest) async throws -> ProcessIdentity? {
         try await self.prepareForLogin()
-        guard self.isInstalled else {
-            try self.checkIsUp()
-            if (try? self.cluster())?.usesSystemd == true { _ = try? await self.client.send(login) }
-            return nil
-        }
-        try await self.startSupervisorIfNone()
+        if self.isInstalled { try await self.startSupervisorIfNone() } else { try self.checkIsUp() }
+        guard try self.cluster()?.usesSystemd == true else { return nil }
         guard case .running(let record) = self.supervision() else {
             throw SupervisorLost(supervisor: nil, description: self.supervisorHasEnded)
         }

@@ -14,6 +14,7 @@ package struct SupervisorMain: Sendable {
         package var lifeline: Int32?
         /// The process with which the cluster ends; its start time tells it from a later one with its pid.
         package var owner: (pid: Int32, startTicks: UInt64)?
+        package var requiresInstallation = false
 
         package init(directory: String, report: Int32?, lifeline: Int32?) {
             self.directory = directory
@@ -57,10 +58,16 @@ package struct SupervisorMain: Sendable {
         guard let cluster = try self.directory.cluster() else {
             throw ControlError("\(self.directory.path) is not a cluster directory")
         }
+        guard cluster.isInstalled == true || !self.options.requiresInstallation else {
+            throw ControlError(
+                "cluster \(cluster.name) is no longer installed",
+                exitCode: SupervisorNotNeeded.supervisorExitCode
+            )
+        }
         guard let lock = try await self.takeLock() else {
             throw ControlError(
                 "cluster \(cluster.name) already has a supervisor",
-                exitCode: SupervisorExists.supervisorExitCode
+                exitCode: SupervisorNotNeeded.supervisorExitCode
             )
         }
         defer { withExtendedLifetime(lock) {} }

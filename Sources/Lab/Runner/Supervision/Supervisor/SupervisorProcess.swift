@@ -4,9 +4,9 @@ import ClusterModel
 package import Clusters
 package import Platform
 
-/// A supervisor could not start, because another one holds the cluster's lock.
-package struct SupervisorExists: ExitCoded {
-    /// The supervisor that could not start exits with `EX_TEMPFAIL`.
+/// A supervisor has not started, because another command has started one or uninstalled the cluster.
+package struct SupervisorNotNeeded: ExitCoded {
+    /// The supervisor that has not started exits with `EX_TEMPFAIL`.
     static let supervisorExitCode: Int32 = 75
 
     package let description: String
@@ -18,6 +18,8 @@ package final class SupervisorProcess: Sendable {
     package enum Ownership: Sendable {
         /// The supervisor lives on by itself (`tern up`).
         case detached
+        /// The same, but it starts only if the cluster is installed (`tern status`).
+        case onDemand
         /// The supervisor ends, with all it owns, when this process does (`tern run`).
         case owned
     }
@@ -45,7 +47,7 @@ package final class SupervisorProcess: Sendable {
     ///   - reservation: The cluster's ports, which the supervisor goes on holding.
     ///   - executable: The `tern` to run; this process's own file when nil.
     /// - Returns: The running supervisor.
-    /// - Throws: `SupervisorExists`, or `ControlError` with the supervisor's own sentence.
+    /// - Throws: `SupervisorNotNeeded`, or `ControlError` with the supervisor's own sentence.
     package static func start(
         in directory: ClusterDirectory,
         ownership: Ownership,
@@ -55,7 +57,7 @@ package final class SupervisorProcess: Sendable {
     ) async throws -> SupervisorProcess {
         // A run is in the hub already, with its clients.
         var hub: [String] = []
-        if ownership == .detached, let cluster = try? directory.cluster(), cluster.links == .netns {
+        if ownership != .owned, let cluster = try? directory.cluster(), cluster.links == .netns {
             hub = NetworkHub.creation + (cluster.needsHostNames ? HostNames.creation : [])
         }
         let report = try Pipe.open()
@@ -72,6 +74,7 @@ package final class SupervisorProcess: Sendable {
             plan.arguments += ["--lifeline", "4"]
             plan.inherited.append(lifeline.read)
         }
+        if ownership == .onDemand { plan.arguments.append("--if-installed") }
         if let owner {
             plan.arguments += ["--owner", "\(owner.pid)", "--owner-start", "\(owner.startTicks)"]
         }
@@ -116,8 +119,8 @@ package final class SupervisorProcess: Sendable {
             }
         }
         if text == "ready" { return }
-        if await self.process.wait() == .exited(SupervisorExists.supervisorExitCode) {
-            throw SupervisorExists(description: text)
+        if await self.process.wait() == .exited(SupervisorNotNeeded.supervisorExitCode) {
+            throw SupervisorNotNeeded(description: text)
         }
         let fallback =
             "the supervisor exited before it was ready; see \(directory.supervisorLogPath)"

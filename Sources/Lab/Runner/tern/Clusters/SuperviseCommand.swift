@@ -23,6 +23,9 @@ struct SuperviseCommand: AsyncParsableCommand {
     @Option(help: "Start time of that process, in clock ticks since boot.")
     var ownerStart: UInt64 = 0
 
+    @Flag(help: "Exit unless the cluster is installed.")
+    var ifInstalled = false
+
     func run() async throws {
         var options = SupervisorMain.Options(
             directory: self.directory,
@@ -30,6 +33,7 @@ struct SuperviseCommand: AsyncParsableCommand {
             lifeline: self.lifeline
         )
         options.owner = self.owner.map { ($0, self.ownerStart) }
+        options.requiresInstallation = self.ifInstalled
         try await SupervisorMain(options).run()
     }
 }

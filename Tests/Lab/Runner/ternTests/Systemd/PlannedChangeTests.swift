@@ -113,6 +113,31 @@ import Testing
         )
     }
 
+    @Test func `a status starts no supervisor for a cluster that is uninstalled meanwhile`()
+        async throws
+    {
+        try await TestBed.system.run(
+            Self.helpers + #"""
+                file ''
+                exits 0 units install lab.yaml
+                leave
+                # The status waits for this lock before it starts a supervisor.
+                exec {lock}<state/tern/clusters/lab/supervisor.lock
+                flock $lock
+                tern status {lock}<&- >late 2>&1 &
+                sleep 1
+                kill -STOP $!
+                flock --unlock $lock
+                exits 0 units uninstall lab
+                kill -CONT $!
+                status=0
+                wait $! || status=$?
+                [ $status != 0 ]
+                [ -z "$(pgrep -x tern || true)" ]
+                """#
+        )
+    }
+
     @Test(arguments: [
         "restart n1", "upgrade n1 --store tern --binary /srv/patched --yes", "replace n1 --yes",
     ])
