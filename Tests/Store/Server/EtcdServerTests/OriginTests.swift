@@ -24,12 +24,15 @@ import Testing
         }
         let stage = try Stage()
         try await stage.shell(#"printf '\0\0\0\0\3\12\1a' > put"#)
-        for method in ["KV/Put", "Watch/Watch"] {
-            let result = try await stage.run([
-                "curl", "-sSi", "--noproxy", "*", "--http2-prior-knowledge", "--data-binary",
-                "@put", "-HContent-Type: application/grpc", "-HOrigin: http://page.example",
-                "http://127.0.0.1:\(member.clientPort)/etcdserverpb.\(method)",
-            ])
+        // A stream is refused at its headers. If curl has a body left to send then, it drops the answer.
+        let calls = [("KV/Put", ["--data-binary", "@put"]), ("Watch/Watch", ["-X", "POST"])]
+        for (method, body) in calls {
+            let result = try await stage.run(
+                ["curl", "-sSi", "--noproxy", "*", "--http2-prior-knowledge"] + body + [
+                    "-HContent-Type: application/grpc", "-HOrigin: http://page.example",
+                    "http://127.0.0.1:\(member.clientPort)/etcdserverpb.\(method)",
+                ]
+            )
             #expect(result.output.contains("grpc-status: 7"), "\(result.output)\(result.errors)")
         }
         #expect(try await member.status().header?.revision == 1)
